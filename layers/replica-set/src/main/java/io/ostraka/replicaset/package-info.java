@@ -1,15 +1,14 @@
 /**
- * The replica set a member belongs to: who the members are, how they come and go, who leads.
+ * Manages the replica set of one member: its configuration, its membership changes and the choice of its primary.
  *
- * <p><b>Way through.</b> A member begins in one of three ways: as a set of its own ({@code LocalGroup}), waiting to be
- * initiated or added, or back in the group it had ({@code raft/} in its folder).
- * {@link io.ostraka.replicaset.Reconfiguration#initiate}, {@code reconfigure} and {@code join} change that while it is open; the
- * {@link io.ostraka.replicaset.SwitchingGroup} lets everybody else hold on to one group.
+ * <p>A member opens alone ({@code LocalGroup}), waiting to be initiated or added, or in its previous Raft group. {@link
+ * io.ostraka.replicaset.Reconfiguration} changes that while it runs, behind one {@link io.ostraka.replicaset.SwitchingGroup}.
+ * {@link io.ostraka.replicaset.MembershipTasks} lists the background work.
  *
- * <p><b>Always.</b> The configuration is a replicated document ({@code admin.system.replset}), and it is what is meant: it
- * is stored first, then the Raft group follows, one voter at a time, and every new leader brings the group to it. A
- * member is known by the id in its folder's stamp, its address may change. Members answer calls only of their own group.
+ * <p>The configuration is a replicated document in {@code admin.system.replset}. It is stored first, and each primary then
+ * changes the Raft group to match it, one voter at a time. A member is identified by the ID in its data directory, so its address
+ * may change. Members reply only to their own group.
  *
- * <p><b>Not here.</b> Consensus: {@code replication.raft}. Commands: {@code node.command}.
+ * <p>Consensus is in {@code replication.raft}, and the commands are in {@code node.command.replication}.
  */
 package io.ostraka.replicaset;

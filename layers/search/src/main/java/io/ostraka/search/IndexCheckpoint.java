@@ -3,7 +3,7 @@ package io.ostraka.search;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.HexFormat;
 import java.util.Map;
 import java.util.Optional;
@@ -52,11 +52,11 @@ record IndexCheckpoint(
                         + "," + readTime);
     }
 
-    IndexCheckpoint at(RecordLog.Position next, View read) {
+    IndexCheckpoint at(RecordLog.Position next, Snapshot read) {
         return new IndexCheckpoint(next, read.time(), scanFrom, scanned, built, keyTag);
     }
 
-    IndexCheckpoint afterScanning(int documents, byte[] nextKey, View read) {
+    IndexCheckpoint afterScanning(int documents, byte[] nextKey, Snapshot read) {
         return new IndexCheckpoint(
                 position,
                 read.time(),
@@ -66,8 +66,8 @@ record IndexCheckpoint(
                 keyTag);
     }
 
-    boolean isAheadOf(View view) {
-        return Long.compareUnsigned(readTime, view.time()) > 0;
+    boolean isAheadOf(Snapshot snapshot) {
+        return Long.compareUnsigned(readTime, snapshot.time()) > 0;
     }
 
     boolean isScanning() {

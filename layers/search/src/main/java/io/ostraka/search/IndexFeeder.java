@@ -7,7 +7,7 @@ import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.search.Mappings;
 import java.io.Closeable;
 import java.io.IOException;
@@ -109,16 +109,16 @@ final class IndexFeeder implements Closeable {
     }
 
     /** Indexes the records of the next log entries as they are in a snapshot. */
-    void applyLog(View view, ReadableCollection collection) throws IOException {
+    void applyLog(Snapshot snapshot, ReadableCollection collection) throws IOException {
         long tag = IndexFields.keyTag(collection);
         Set<Long> done = new HashSet<>();
         long bytes = 0;
         for (RecordLog.Written entry : new RecordLog(collection.ident())
-                .after(view.store(), checkpoint.position(), SearchMergePolicy.FLUSH_DOCUMENTS)) {
+                .after(snapshot.store(), checkpoint.position(), SearchMergePolicy.FLUSH_DOCUMENTS)) {
             for (long number : entry.numbers()) {
                 if (done.add(number)) {
                     Optional<RawDocument> document =
-                            view.stored(collection).locate(number).flatMap(id -> view.document(collection, id));
+                            snapshot.stored(collection).locate(number).flatMap(id -> snapshot.document(collection, id));
                     if (document.isPresent()) {
                         put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
                         bytes += document.get().size();
@@ -127,7 +127,7 @@ final class IndexFeeder implements Closeable {
                     }
                 }
             }
-            checkpoint = checkpoint.at(entry.end(), view);
+            checkpoint = checkpoint.at(entry.end(), snapshot);
             if (bytes >= STEP_BYTES) {
                 break;
             }
@@ -135,7 +135,7 @@ final class IndexFeeder implements Closeable {
     }
 
     /** Takes a step of the build, or of storing a new shard key. Returns false if neither is needed. */
-    boolean scan(View view, ReadableCollection collection) throws IOException {
+    boolean scan(Snapshot snapshot, ReadableCollection collection) throws IOException {
         long tag = IndexFields.keyTag(collection);
         if (tag != checkpoint.keyTag() && tag != 0 && checkpoint.built()) {
             checkpoint = IndexCheckpoint.startScan(collection, checkpoint.position(), true);
@@ -144,7 +144,7 @@ final class IndexFeeder implements Closeable {
             return false;
         }
         RecordSpan rest = RecordSpan.all(collection).fromPosition(HexFormat.of().parseHex(checkpoint.scanFrom()));
-        try (RecordCursor records = view.stored(collection).bulkScan(rest)) {
+        try (RecordCursor records = snapshot.stored(collection).bulkScan(rest)) {
             boolean found = records.next();
             int count = 0;
             for (long bytes = 0;
@@ -161,7 +161,7 @@ final class IndexFeeder implements Closeable {
                 bytes += document.size();
                 count++;
             }
-            checkpoint = checkpoint.afterScanning(count, found ? records.position() : new byte[0], view);
+            checkpoint = checkpoint.afterScanning(count, found ? records.position() : new byte[0], snapshot);
         }
         return true;
     }

@@ -106,7 +106,7 @@ final class IndexMaintainer implements AutoCloseable {
             }
         }
         try {
-            if (!parts.views().files().isFrozen()) {
+            if (!parts.snapshots().files().isFrozen()) {
                 byCollection.forEach(this::truncateLog);
                 deleteUnusedFiles();
             }
@@ -119,7 +119,7 @@ final class IndexMaintainer implements AutoCloseable {
     private void followCatalog() {
         Map<Integer, List<SearchIndex>> wanted = new HashMap<>();
         Set<SearchIndex> unused = new HashSet<>(all());
-        for (CollectionEntry collection : parts.views().catalog().all(CollectionTrait.SEARCHABLE)) {
+        for (CollectionEntry collection : parts.snapshots().catalog().all(CollectionTrait.SEARCHABLE)) {
             int ident = collection.ident();
             Set<SearchIndex> indexes = new LinkedHashSet<>();
             for (SearchIndexSpec spec : collection.parsedOptions().searchIndexes()) {

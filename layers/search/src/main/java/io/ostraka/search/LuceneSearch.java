@@ -41,7 +41,8 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
 
     /** Called once a second. */
     public void startIfNeeded() {
-        if (hadFiles || !parts.views().catalog().all(CollectionTrait.SEARCHABLE).isEmpty()) {
+        if (hadFiles
+                || !parts.snapshots().catalog().all(CollectionTrait.SEARCHABLE).isEmpty()) {
             indexes.start();
         }
     }
@@ -53,7 +54,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
             SearchResults results = new SearchResults(
                     opened.index(),
                     opened.snapshot(),
-                    current(routed, opened.snapshot().view.catalog()).withOwnership(routed.ownership()),
+                    current(routed, opened.snapshot().data.catalog()).withOwnership(routed.ownership()),
                     query,
                     context);
             context.interruption().began(results);
@@ -100,7 +101,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     private Opened awaitSnapshot(
             ReadableCollection routed, String name, boolean latestOnly, RunContext.Interruption interruption)
             throws InterruptedException {
-        long time = parts.views().time();
+        long time = parts.snapshots().time();
         Deadline built = Deadline.in(parts.clock(), Timeouts.SEARCH_BUILD.millis());
         Deadline caughtUp = Deadline.in(parts.clock(), Timeouts.SEARCH_CATCH_UP.millis());
         Runnable checkAlive = () -> {
@@ -114,7 +115,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
         while (true) {
             checkAlive.run();
             CompletableFuture<Void> progress = indexes.progress.next();
-            SearchIndexSpec spec = current(routed, parts.views().catalog()).parsedOptions().searchIndexes().stream()
+            SearchIndexSpec spec = current(routed, parts.snapshots().catalog()).parsedOptions().searchIndexes().stream()
                     .filter(each -> each.name().equals(name))
                     .findFirst()
                     .orElseThrow(() -> SearchIndexChange.notFound(name, routed.namespace()));

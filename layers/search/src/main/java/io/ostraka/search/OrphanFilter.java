@@ -2,7 +2,7 @@ package io.ostraka.search;
 
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -36,8 +36,8 @@ final class OrphanFilter {
     private final Map<IndexReader.CacheKey, Cached> cache = Collections.synchronizedMap(new WeakHashMap<>());
 
     /** Returns a reader of the ranges that {@code collection} owns. It needs no closing. */
-    IndexReader hide(DirectoryReader reader, ReadableCollection collection, View view) throws IOException {
-        if (collection.ownership().isEmpty() || view.totals(collection).unowned() == 0) {
+    IndexReader hide(DirectoryReader reader, ReadableCollection collection, Snapshot snapshot) throws IOException {
+        if (collection.ownership().isEmpty() || snapshot.totals(collection).unowned() == 0) {
             return reader;
         }
         long tag = IndexFields.keyTag(collection);

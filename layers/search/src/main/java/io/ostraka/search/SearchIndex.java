@@ -10,7 +10,7 @@ import io.ostraka.core.time.RunPermits;
 import io.ostraka.core.time.Signal;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.search.Mappings;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
@@ -116,10 +116,10 @@ final class SearchIndex {
                     Directories.delete(path);
                 }
             }
-            if (parts.views().files().isFrozen() || !nextOpen.hasPassed()) {
+            if (parts.snapshots().files().isFrozen() || !nextOpen.hasPassed()) {
                 return false;
             }
-            try (View view = parts.views().open()) {
+            try (Snapshot view = parts.snapshots().open()) {
                 Optional<RecordLog.Position> head = log.head(view.store());
                 return head.isPresent()
                         && advance(view, view.catalog().byIdent(ident).orElseThrow(), head.get());
@@ -132,7 +132,7 @@ final class SearchIndex {
         }
     }
 
-    private boolean advance(View view, ReadableCollection collection, RecordLog.Position head) throws IOException {
+    private boolean advance(Snapshot view, ReadableCollection collection, RecordLog.Position head) throws IOException {
         if (feeder == null) {
             feeder = new IndexFeeder(
                     path, mappings, IndexCheckpoint.startScan(collection, head, false), parts::spareBytes);
@@ -218,13 +218,13 @@ final class SearchIndex {
 
     private Optional<SearchSnapshot> existingSnapshot(long time) {
         SearchSnapshot recent = shared.get();
-        return recent != null && Long.compareUnsigned(recent.view.time(), time) >= 0 && recent.tryRetain()
+        return recent != null && Long.compareUnsigned(recent.data.time(), time) >= 0 && recent.tryRetain()
                 ? Optional.of(recent)
-                : pair(published, parts.views().open());
+                : pair(published, parts.snapshots().open());
     }
 
     private Optional<SearchSnapshot> catchUp(IndexFeeder open, Runnable checkAlive) throws IOException {
-        View view = parts.views().open();
+        Snapshot view = parts.snapshots().open();
         try {
             if (!log.continues(view.store(), open.checkpoint().position())) {
                 // The index was dropped or the data replaced. The background thread cleans up.
@@ -254,7 +254,7 @@ final class SearchIndex {
     }
 
     /** Takes over a view that was opened after the reader was published, or that the reader was filled from. */
-    private Optional<SearchSnapshot> pair(@Nullable Published candidate, View view) {
+    private Optional<SearchSnapshot> pair(@Nullable Published candidate, Snapshot view) {
         SearchSnapshot snapshot = null;
         try {
             if (candidate != null
@@ -287,7 +287,7 @@ final class SearchIndex {
     /** Returns the number of writes that are not searchable yet. */
     long pendingChanges() {
         Published now = published;
-        try (View view = parts.views().open()) {
+        try (Snapshot view = parts.snapshots().open()) {
             return now == null
                     ? 0
                     : log.head(view.store())
@@ -318,7 +318,7 @@ final class SearchIndex {
         if (now == null) {
             return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, 0, message);
         }
-        try (View view = parts.views().open()) {
+        try (Snapshot view = parts.snapshots().open()) {
             IndexReader owned = orphans.hide(now.reader(), collection, view);
             long bytes = 0;
             for (LeafReaderContext segment : now.reader().leaves()) {

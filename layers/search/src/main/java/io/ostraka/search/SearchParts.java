@@ -3,7 +3,7 @@ package io.ostraka.search;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.RecordLog;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.directory.DiskMonitor;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
@@ -18,13 +18,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record SearchParts(
         Path directory,
-        Views views,
+        Snapshots snapshots,
         BiConsumer<RecordLog, RecordLog.Position> truncateLog,
         DiskMonitor disk,
         TaskRunner runner,
         Clock clock) {
     /** Returns the disk space that builds and merges may use now. */
     long spareBytes() {
-        return views.files().isFrozen() ? 0 : disk.status().spareBytes();
+        return snapshots.files().isFrozen() ? 0 : disk.status().spareBytes();
     }
 }

@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
@@ -78,7 +78,7 @@ final class SearchResults implements DocumentStream, Work {
                     continue;
                 }
                 RawDocument document = fetch(hit);
-                if (View.owns(collection, document)) {
+                if (Snapshot.owns(collection, document)) {
                     return Metadata.SCORE.with(query.score().with(document, hit.score), hit.score);
                 }
             }
@@ -96,7 +96,7 @@ final class SearchResults implements DocumentStream, Work {
 
     private void nextPage() throws IOException {
         holdHits(pageSize);
-        IndexReader reader = index.orphans.hide(snapshot.reader, collection, snapshot.view);
+        IndexReader reader = index.orphans.hide(snapshot.reader, collection, snapshot.data);
         IndexSearcher searcher = new IndexSearcher(reader);
         searcher.setQueryCache(null);
         searcher.setTimeout(() -> {
@@ -153,7 +153,7 @@ final class SearchResults implements DocumentStream, Work {
                 ? IndexFields.decodeShardKey(keys.binaryValue(), keyTag)
                 : null;
         return key == null
-                ? View.owns(collection, fetch(hit))
+                ? Snapshot.owns(collection, fetch(hit))
                 : collection.ownership().orElseThrow().owns(key);
     }
 
@@ -173,8 +173,8 @@ final class SearchResults implements DocumentStream, Work {
         LeafReaderContext segment = segmentOf(hit);
         NumericDocValues numbers = DocValues.getNumeric(segment.reader(), IndexFields.NUMBER);
         long number = numbers.advanceExact(hit.doc - segment.docBase) ? numbers.longValue() : 0;
-        return (number > 0 ? snapshot.view.stored(collection).locate(number) : Optional.<RecordId>empty())
-                .flatMap(id -> snapshot.view.document(collection, id))
+        return (number > 0 ? snapshot.data.stored(collection).locate(number) : Optional.<RecordId>empty())
+                .flatMap(id -> snapshot.data.document(collection, id))
                 .orElseThrow(
                         () -> new CorruptIndexException("Record " + number + " does not exist", index.spec.name()));
     }

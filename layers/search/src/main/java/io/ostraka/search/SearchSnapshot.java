@@ -1,6 +1,6 @@
 package io.ostraka.search;
 
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.util.IOUtils;
@@ -10,13 +10,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SearchSnapshot implements AutoCloseable {
     final DirectoryReader reader;
-    final View view;
+    final Snapshot data;
     private final AtomicInteger users = new AtomicInteger(1);
 
-    /** Takes over the view, and one reference to the reader. */
-    SearchSnapshot(DirectoryReader reader, View view) {
+    /** Takes over the snapshot, and one reference to the reader. */
+    SearchSnapshot(DirectoryReader reader, Snapshot data) {
         this.reader = reader;
-        this.view = view;
+        this.data = data;
     }
 
     /** Adds a user, unless the last one has left. */
@@ -27,7 +27,7 @@ final class SearchSnapshot implements AutoCloseable {
     @Override
     public void close() {
         if (users.decrementAndGet() == 0) {
-            view.close();
+            data.close();
             release(reader);
         }
     }

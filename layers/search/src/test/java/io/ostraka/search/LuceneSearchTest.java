@@ -73,7 +73,7 @@ class LuceneSearchTest {
                 () -> Stamp.fresh("0.1.0", new UUID(1, 1), new UUID(2, 2)));
         search = new LuceneSearch(new SearchParts(
                 directory.resolve("search"),
-                member.views(),
+                member.snapshots(),
                 member::truncate,
                 member.diskMonitor(),
                 member.taskRunner(),
@@ -145,7 +145,7 @@ class LuceneSearchTest {
     }
 
     private CollectionEntry collection() {
-        return member.views().catalog().get(NAMESPACE);
+        return member.snapshots().catalog().get(NAMESPACE);
     }
 
     private Operation operation() {

@@ -14,7 +14,7 @@ import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.mover.MoverParts;
@@ -106,7 +106,7 @@ public final class ShardServer implements AutoCloseable {
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
         PlacementRefresher refresher = new PlacementRefresher(
-                member.views(),
+                member.snapshots(),
                 member.atomicWrite(),
                 config,
                 this::identity,
@@ -114,7 +114,7 @@ public final class ShardServer implements AutoCloseable {
                 member.parameters()::orphanDelayMillis,
                 parts.refreshes());
         deleter = new RangeDeleter(
-                member.views(),
+                member.snapshots(),
                 member.orphanDeleter(),
                 member.atomicWrite(),
                 parts.clock(),
@@ -125,7 +125,7 @@ public final class ShardServer implements AutoCloseable {
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
-                member.views(),
+                member.snapshots(),
                 member.writeUnits(),
                 member.atomicWrite(),
                 member.collections(),
@@ -148,7 +148,7 @@ public final class ShardServer implements AutoCloseable {
         mover = new Mover(moving);
         resharder = new Resharder(moving, this::identity);
         splitter = new Splitter(
-                member.views(),
+                member.snapshots(),
                 member.background(),
                 refresher,
                 config,
@@ -157,7 +157,7 @@ public final class ShardServer implements AutoCloseable {
                 Splitter.Limits.DEFAULT,
                 term);
         CollectionPreparation preparation = new CollectionPreparation(
-                member.views(),
+                member.snapshots(),
                 member.collections(),
                 member.indexes(),
                 member.collections().fromMigrate(),
@@ -165,7 +165,7 @@ public final class ShardServer implements AutoCloseable {
                 member.writeUnits(),
                 member.settings().clock());
         placement = new PlacementCommands(
-                member.views(),
+                member.snapshots(),
                 member.collections(),
                 member.collections().fromMigrate(),
                 member.indexes().fromMigrate(),
@@ -176,9 +176,9 @@ public final class ShardServer implements AutoCloseable {
                 new Identities(),
                 deleter,
                 preparation);
-        blocks = new WriteBlockCleaner(member.views(), config, refresher, preparation);
+        blocks = new WriteBlockCleaner(member.snapshots(), config, refresher, preparation);
         transactions = new TransactionService(new TransactionService.Parts(
-                member.views(),
+                member.snapshots(),
                 member.transactionEnds(),
                 member.transactionEnds().decisions(),
                 parts.client(),
@@ -189,7 +189,7 @@ public final class ShardServer implements AutoCloseable {
         member.keepOplogFrom(this::followedFrom);
         parts.guard()
                 .open(new ShardGuard.Parts(
-                        member.views(),
+                        member.snapshots(),
                         refresher,
                         config,
                         this::identity,
@@ -227,9 +227,9 @@ public final class ShardServer implements AutoCloseable {
 
     /** The least T0 of the moves out of this shard and of reshardings, whose rows must stay; -1 for none. */
     private long followedFrom() {
-        try (View view = member.view()) {
+        try (Snapshot snapshot = member.snapshot()) {
             return Stream.of(MoveRows.DONATIONS, ReshardRows.DONORS)
-                    .flatMap(rows -> StoredRows.all(view, rows).stream())
+                    .flatMap(rows -> StoredRows.all(snapshot, rows).stream())
                     .mapToLong(row -> row.getInt64("t0").getValue())
                     .min()
                     .orElse(-1);
@@ -256,9 +256,9 @@ public final class ShardServer implements AutoCloseable {
      */
     public void checkOwnership(Operation operation) {
         identity().ifPresent(mine -> {
-            try (View view = member.view()) {
+            try (Snapshot snapshot = member.snapshot()) {
                 var _ = config.ask(
-                        new CheckOwnershipRequest(mine.shard(), ShardStateCommands.ownedRanges(view)).toBson(),
+                        new CheckOwnershipRequest(mine.shard(), ShardStateCommands.ownedRanges(snapshot)).toBson(),
                         operation);
             } catch (CommandException e) {
                 operation.checkAlive();
@@ -278,8 +278,8 @@ public final class ShardServer implements AutoCloseable {
         ShardIdentity known = identity.get();
         if (known == null) {
             // Stored by whoever was asked to join, here or on the primary of the time.
-            try (View view = member.view()) {
-                known = StoredRows.get(view, VERSIONS, ShardIdentity.ID)
+            try (Snapshot snapshot = member.snapshot()) {
+                known = StoredRows.get(snapshot, VERSIONS, ShardIdentity.ID)
                         .map(ShardIdentity::of)
                         .orElse(null);
             }
@@ -293,23 +293,23 @@ public final class ShardServer implements AutoCloseable {
         List<Command<?>> all = new ArrayList<>(placement.all());
         all.addAll(mover.commands());
         all.addAll(resharder.commands());
-        all.add(SplitCommand.of(splitter, member.views()));
-        all.add(SplitCommand.sizes(member.views()));
+        all.add(SplitCommand.of(splitter, member.snapshots()));
+        all.add(SplitCommand.sizes(member.snapshots()));
         all.add(DataSizesCommand.of(
-                member.views(),
+                member.snapshots(),
                 () -> member.diskMonitor().status().spareBytes(),
                 member.fsyncLock()::isLocked,
                 () -> mover.capacity(member.parameters().maxConcurrentMigrations())));
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
-                        member.views(),
+                        member.snapshots(),
                         member.indexes(),
                         member.set().format(),
                         operations,
                         member.settings().clock())
                 .all());
-        all.addAll(new ShardStateCommands(member.views(), member.set(), deleter, this::identity).all());
-        all.addAll(new VersionCommands(member.views(), config, guard, this::identity).all());
+        all.addAll(new ShardStateCommands(member.snapshots(), member.set(), deleter, this::identity).all());
+        all.addAll(new VersionCommands(member.snapshots(), config, guard, this::identity).all());
         all.replaceAll(command -> PrimaryOnly.of(command, member.set()));
         transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set())));
         return all;

@@ -123,7 +123,7 @@ public final class Batch implements AutoCloseable {
     }
 
     /** Deletes a record or index entry. If a block may hold it, a marker hides it until the next {@link Seal}. */
-    public void delete(ReadView snapshot, Family family, byte[] key) {
+    public void delete(StoreSnapshot snapshot, Family family, byte[] key) {
         if (snapshot.sealedIdents().covers(family, key) && RecordId.lengthAtEnd(key) > RecordId.NUMBER_SIZE) {
             put(family, key, SealedIdents.deletionMarker());
         } else {
@@ -176,7 +176,7 @@ public final class Batch implements AutoCloseable {
 
     /** Returns the value that a key has once the puts and deletes so far are applied to a snapshot. Ignores range deletions. */
     @SuppressWarnings("ReferenceEquality") // Two constant arrays mark special writes.
-    public byte @Nullable [] get(ReadView snapshot, Family family, byte[] key) {
+    public byte @Nullable [] get(StoreSnapshot snapshot, Family family, byte[] key) {
         if (family == Family.RECORDS && !tables.isEmpty()) {
             unpack(table -> table.contains(key));
         }

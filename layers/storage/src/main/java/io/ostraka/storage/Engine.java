@@ -46,11 +46,11 @@ public final class Engine implements AutoCloseable {
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     private volatile StoreHandles opened;
-    private final Set<ReadView> views = ConcurrentHashMap.newKeySet();
+    private final Set<StoreSnapshot> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
     private final Set<RecordWatch> watches = new CopyOnWriteArraySet<>();
-    private final IdleWalks idle;
+    private final IteratorPool idle;
     private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
     private volatile boolean closed;
@@ -62,7 +62,7 @@ public final class Engine implements AutoCloseable {
         this.folder = folder;
         this.resources = resources;
         this.opened = opened;
-        idle = new IdleWalks(resources.limits().memtableBytes(), this::closeIdle);
+        idle = new IteratorPool(resources.limits().memtableBytes(), this::closeIdle);
         files = new StoreFiles(this, resources.openStores());
         resources.openStores().add(files);
         FileDescriptors.PROCESS.addStore(this);
@@ -106,7 +106,7 @@ public final class Engine implements AutoCloseable {
         use.writeLock().lock();
         try {
             check();
-            views.forEach(ReadView::close);
+            views.forEach(StoreSnapshot::close);
             watches.forEach(RecordWatch::storeReplaced);
             idle.closeAll();
             closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
@@ -130,7 +130,7 @@ public final class Engine implements AutoCloseable {
     /**
      * Writes a batch: all of it is visible, and synced to RocksDB's write-ahead log, when this returns.
      *
-     * @return {@link ReadView#sequence} of a view that sees it and nothing later, if nobody else writes meanwhile
+     * @return {@link StoreSnapshot#sequence} of a view that sees it and nothing later, if nobody else writes meanwhile
      */
     public long write(Batch batch) {
         return write(batch, false, () -> {});
@@ -175,21 +175,21 @@ public final class Engine implements AutoCloseable {
     }
 
     /** The database as it is now. The caller closes it. */
-    public ReadView read() {
+    public StoreSnapshot read() {
 
         use.readLock().lock();
         try {
             check();
-            ReadView view = new ReadView(this, opened);
-            views.add(view);
-            return view;
+            StoreSnapshot snapshot = new StoreSnapshot(this, opened);
+            views.add(snapshot);
+            return snapshot;
         } finally {
             use.readLock().unlock();
         }
     }
 
-    void closed(ReadView view) {
-        views.remove(view);
+    void closed(StoreSnapshot snapshot) {
+        views.remove(snapshot);
     }
 
     /** Under the lock, so that the database is not closed before them. */
@@ -206,7 +206,7 @@ public final class Engine implements AutoCloseable {
         return resources.values();
     }
 
-    IdleWalks idle() {
+    IteratorPool idle() {
         return idle;
     }
 
@@ -260,7 +260,8 @@ public final class Engine implements AutoCloseable {
         return withStore("read the sequence number", store -> {
             long sequence = store.database().getLatestSequenceNumber();
             RocksDB database = store.database();
-            return () -> !database.isOwningHandle() || views.stream().allMatch(view -> view.sequence() >= sequence);
+            return () ->
+                    !database.isOwningHandle() || views.stream().allMatch(snapshot -> snapshot.sequence() >= sequence);
         });
     }
 
@@ -351,7 +352,7 @@ public final class Engine implements AutoCloseable {
 
     /** Releases the iterators that were not used since the previous call, and returns their number. */
     public int releaseIdleIterators() {
-        return views.stream().mapToInt(ReadView::releaseIdleIterators).sum();
+        return views.stream().mapToInt(StoreSnapshot::releaseIdleIterators).sum();
     }
 
     CompactionGuard compactionGuard() {
@@ -431,8 +432,8 @@ public final class Engine implements AutoCloseable {
                 return;
             }
             closed = true;
-            for (ReadView view : views) {
-                view.close();
+            for (StoreSnapshot snapshot : views) {
+                snapshot.close();
             }
             idle.closeAll();
             synced.close();

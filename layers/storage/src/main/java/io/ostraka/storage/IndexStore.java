@@ -81,18 +81,18 @@ public record IndexStore(int ident, Family family) {
     }
 
     /** All entries, in the order of their keys. */
-    public Rows rows(ReadView view) {
-        return view.rows(family, start(), end());
+    public Rows rows(StoreSnapshot snapshot) {
+        return snapshot.rows(family, start(), end());
     }
 
     /** To look for records by their keys. */
-    public KeyLookup lookup(ReadView view) {
-        return new KeyLookup(this, view);
+    public KeyLookup lookup(StoreSnapshot snapshot) {
+        return new KeyLookup(this, snapshot);
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
-    public Rows sequentialRows(ReadView view) {
-        return view.sequentialRows(family, start(), end());
+    public Rows sequentialRows(StoreSnapshot snapshot) {
+        return snapshot.sequentialRows(family, start(), end());
     }
 
     public byte[] start() {
@@ -110,7 +110,7 @@ public record IndexStore(int ident, Family family) {
     }
 
     /** Returns a pooled iterator for {@link Rows#seekRange}. */
-    public Rows ranges(ReadView view) {
-        return view.near(family, ident);
+    public Rows ranges(StoreSnapshot snapshot) {
+        return snapshot.near(family, ident);
     }
 }

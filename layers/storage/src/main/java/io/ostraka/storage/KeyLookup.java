@@ -12,9 +12,9 @@ public final class KeyLookup implements AutoCloseable {
     private final Rows rows;
     private byte[] wanted;
 
-    KeyLookup(IndexStore store, ReadView view) {
+    KeyLookup(IndexStore store, StoreSnapshot snapshot) {
         this.store = store;
-        this.rows = store.ranges(view);
+        this.rows = store.ranges(snapshot);
     }
 
     /** Moves to the first record of a KeyString; false if it has none. */

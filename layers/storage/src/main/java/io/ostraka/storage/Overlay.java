@@ -7,7 +7,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Uncommitted records and index entries, which {@link ReadView#under} shows. One thread writes at a time. The caller bounds
+ * Uncommitted records and index entries, which {@link StoreSnapshot#under} shows. One thread writes at a time. The caller bounds
  * its size.
  */
 @NullMarked

@@ -55,14 +55,14 @@ public final class RecordFetcher {
         boolean accept(int position, byte @Nullable [] document);
     }
 
-    private final ReadView view;
+    private final StoreSnapshot snapshot;
     private final RecordStore store;
     private final LongSupplier nanos;
 
     /** The view must be a stored state, not a past one or a transaction's. */
-    public RecordFetcher(ReadView view, RecordStore store, LongSupplier nanos) {
-        Check.that(!view.isLayered(store.ident()), "records are fetched as they are stored");
-        this.view = view;
+    public RecordFetcher(StoreSnapshot snapshot, RecordStore store, LongSupplier nanos) {
+        Check.that(!snapshot.isLayered(store.ident()), "records are fetched as they are stored");
+        this.snapshot = snapshot;
         this.store = store;
         this.nanos = nanos;
     }
@@ -71,12 +71,12 @@ public final class RecordFetcher {
     public void fetch(List<RecordId> ids, Receiver receiver) {
         Check.that(ids.size() <= MAX_RECORDS, "the records that are read ahead fit in memory");
         byte[] @Nullable [] prefetched = new byte[ids.size()][];
-        view.readRecords(source -> {
+        snapshot.readRecords(source -> {
             long start = nanos.getAsLong();
             long bytes = 0;
             for (int i = 0; i < ids.size(); i++) {
                 if (i == TIMED_READS
-                        && !view.isSealed(store.ident())
+                        && !snapshot.isSealed(store.ident())
                         && nanos.getAsLong() - start > TIMED_READS * DISK_NANOS
                         && bytes <= TIMED_READS * MAX_PREFETCHED_BYTES) {
                     prefetch(source, ids, prefetched);
@@ -90,17 +90,17 @@ public final class RecordFetcher {
         });
     }
 
-    private byte @Nullable [] read(ReadView.RecordSource source, RecordId id) {
-        if (view.isSealed(store.ident())) {
-            return store.get(view, id);
+    private byte @Nullable [] read(StoreSnapshot.RecordSource source, RecordId id) {
+        if (snapshot.isSealed(store.ident())) {
+            return store.get(snapshot, id);
         }
-        byte[] cached = view.cachedRecord(store.ident(), id.number());
+        byte[] cached = snapshot.cachedRecord(store.ident(), id.number());
         if (CheckedMode.ENABLED && cached != null) {
-            view.checkCached(store.key(id), cached);
+            snapshot.checkCached(store.key(id), cached);
         }
         return cached != null
                 ? cached
-                : view.values().read(buffer -> source.read(store.key(id), buffer, cachesBlocks(id)));
+                : snapshot.values().read(buffer -> source.read(store.key(id), buffer, cachesBlocks(id)));
     }
 
     private static boolean cachesBlocks(RecordId id) {
@@ -108,7 +108,7 @@ public final class RecordFetcher {
     }
 
     /** Waits for all threads, also after a failure or an interrupt, because they use the snapshot. */
-    private void prefetch(ReadView.RecordSource source, List<RecordId> ids, byte[] @Nullable [] documents) {
+    private void prefetch(StoreSnapshot.RecordSource source, List<RecordId> ids, byte[] @Nullable [] documents) {
         AtomicInteger next = new AtomicInteger(TIMED_READS);
         Runnable reader = () -> {
             byte[] buffer = new byte[MAX_PREFETCHED_BYTES];

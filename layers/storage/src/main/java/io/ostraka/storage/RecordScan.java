@@ -18,7 +18,7 @@ public final class RecordScan implements AutoCloseable {
 
     private static final int PROBE_INTERVAL = 32;
 
-    private final ReadView view;
+    private final StoreSnapshot snapshot;
     private final RecordStore store;
     private Rows rows;
     private boolean sequential;
@@ -35,13 +35,13 @@ public final class RecordScan implements AutoCloseable {
     private boolean ended;
 
     /** Starts after a record, which need not exist, or at {@link RecordId#START}. */
-    public RecordScan(ReadView view, RecordStore store, RecordId after) {
-        this.view = view;
+    public RecordScan(StoreSnapshot snapshot, RecordStore store, RecordId after) {
+        this.snapshot = snapshot;
         this.store = store;
         position = after;
-        rows = store.rows(view);
-        cached = !view.isLayered(store.ident()) && !view.isSealed(store.ident());
-        fillBudget = cached ? view.cache().capacity() / 16 * 15 : 0;
+        rows = store.rows(snapshot);
+        cached = !snapshot.isLayered(store.ident()) && !snapshot.isSealed(store.ident());
+        fillBudget = cached ? snapshot.cache().capacity() / 16 * 15 : 0;
     }
 
     /** Stops adding documents to the cache. For a scan that will not be repeated. */
@@ -55,19 +55,19 @@ public final class RecordScan implements AutoCloseable {
         if (ended) {
             return null;
         }
-        view.checkOpen();
+        snapshot.checkOpen();
         boolean probe = cached
                 && iteratorAt != null
                 && !position.hasOrderKey()
                 && (misses < LONG_MISS || misses % PROBE_INTERVAL == 0);
         for (int gap = 0; probe && gap <= SHORT_GAP; gap++) {
-            byte[] value = view.cache().get(store.ident(), position.number() + 1, view.sequence());
+            byte[] value = snapshot.cache().get(store.ident(), position.number() + 1, snapshot.sequence());
             if (value == null) {
                 break;
             }
             position = RecordId.of(position.number() + 1);
             if (CheckedMode.ENABLED) {
-                view.checkCached(store.key(position), value);
+                snapshot.checkCached(store.key(position), value);
             }
             if (!RecordRing.isAbsent(value)) {
                 fillBudget -= value.length + RecordRing.HEADER;
@@ -78,11 +78,11 @@ public final class RecordScan implements AutoCloseable {
         }
         // A scan in key order is repeated from the block cache, and may fill part of it.
         boolean fillsBlocks =
-                position.hasOrderKey() && fillBudget > view.cache().capacity() / 2;
+                position.hasOrderKey() && fillBudget > snapshot.cache().capacity() / 2;
         if (++misses >= LONG_MISS && !sequential && !fillsBlocks) {
             sequential = true;
             rows.close();
-            rows = view.sequentialRows(Family.RECORDS, Keys.ofInt(store.ident()), Keys.ofInt(store.ident() + 1));
+            rows = snapshot.sequentialRows(Family.RECORDS, Keys.ofInt(store.ident()), Keys.ofInt(store.ident() + 1));
             iteratorAt = null;
         }
         return nextStored();
@@ -107,9 +107,9 @@ public final class RecordScan implements AutoCloseable {
             long previous = position.number();
             long found = id.number();
             for (long missing = previous + 1; missing < found && found - previous <= SHORT_GAP; missing++) {
-                view.cache().fill(store.ident(), missing, view.sequence(), null);
+                snapshot.cache().fill(store.ident(), missing, snapshot.sequence(), null);
             }
-            view.cache().fill(store.ident(), found, view.sequence(), value);
+            snapshot.cache().fill(store.ident(), found, snapshot.sequence(), value);
         }
         position = id;
         return value;

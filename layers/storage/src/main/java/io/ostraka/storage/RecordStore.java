@@ -33,25 +33,25 @@ public record RecordStore(int ident) {
     }
 
     /** The document's bytes, or null. */
-    public byte[] get(ReadView view, RecordId recordId) {
-        return view.get(Family.RECORDS, key(recordId));
+    public byte[] get(StoreSnapshot snapshot, RecordId recordId) {
+        return snapshot.get(Family.RECORDS, key(recordId));
     }
 
     /** All records, in the order of their RecordIds. */
-    public Rows rows(ReadView view) {
-        return view.rows(Family.RECORDS, start(), end());
+    public Rows rows(StoreSnapshot snapshot) {
+        return snapshot.rows(Family.RECORDS, start(), end());
     }
 
     /** The highest RecordId, if there is a record. */
-    public Optional<RecordId> last(ReadView view) {
-        try (Rows rows = rows(view)) {
+    public Optional<RecordId> last(StoreSnapshot snapshot) {
+        try (Rows rows = rows(snapshot)) {
             return rows.last() ? Optional.of(recordId(rows.key())) : Optional.empty();
         }
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
-    public Rows sequentialRows(ReadView view) {
-        return view.sequentialRows(Family.RECORDS, start(), end());
+    public Rows sequentialRows(StoreSnapshot snapshot) {
+        return snapshot.sequentialRows(Family.RECORDS, start(), end());
     }
 
     public byte[] start() {

@@ -32,7 +32,7 @@ public record Seal(IndexStore store, List<Segment> segments) {
      * Plans the removal of the blocks that hold only the given records. It must follow their deletions in one proposal, and
      * no other seal of the collection may be applied meanwhile.
      */
-    public static Seal dropping(ReadView view, int ident, NavigableSet<RecordId> deleted) {
+    public static Seal dropping(StoreSnapshot view, int ident, NavigableSet<RecordId> deleted) {
         RecordStore records = new RecordStore(ident);
         List<Segment> segments = new ArrayList<>();
         try (StoredBlocks blocks = new StoredBlocks(view, ident, true)) {
@@ -65,7 +65,7 @@ public record Seal(IndexStore store, List<Segment> segments) {
      * Writes the blocks, and removes the loose rows that they reproduce exactly. A row that was written after the seal was planned
      * therefore stays. Returns the bytes of the removed rows.
      */
-    public long apply(Batch batch, ReadView snapshot) {
+    public long apply(Batch batch, StoreSnapshot snapshot) {
         if (segments.isEmpty()) {
             snapshot.sealedIdents().add(store.ident());
             batch.put(Family.META, SealedIdents.key(store.ident()), new byte[0]);

@@ -67,14 +67,14 @@ public final class SealPlanner {
     }
 
     /** Whether a snapshot includes an ident's first seal, which must precede planning. */
-    public static boolean isPrepared(ReadView view, int ident) {
-        return view.get(Family.META, SealedIdents.key(ident)) != null;
+    public static boolean isPrepared(StoreSnapshot snapshot, int ident) {
+        return snapshot.get(Family.META, SealedIdents.key(ident)) != null;
     }
 
     /** Plans a bounded step for the loose rows from a key. A {@code thorough} one rewrites a block even for one row. */
-    public static Step plan(ReadView view, IndexStore store, byte[] from, boolean thorough) {
-        try (Rows loose = view.physicalRanges(store.family(), store.ident());
-                StoredBlocks blocks = new StoredBlocks(view, store.ident(), false)) {
+    public static Step plan(StoreSnapshot snapshot, IndexStore store, byte[] from, boolean thorough) {
+        try (Rows loose = snapshot.physicalRanges(store.family(), store.ident());
+                StoredBlocks blocks = new StoredBlocks(snapshot, store.ident(), false)) {
             return new SealPlanner(store, loose, blocks, thorough).run(from);
         }
     }

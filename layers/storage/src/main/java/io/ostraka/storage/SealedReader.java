@@ -19,11 +19,11 @@ final class SealedReader {
     /** The row after the last one read. No loose row overrides the rows from there to {@code clearEnd}, exclusive. */
     private record Position(WeakReference<Block> block, int row, int clearEnd) {}
 
-    private final ReadView view;
+    private final StoreSnapshot snapshot;
     private volatile @Nullable Position next;
 
-    SealedReader(ReadView view) {
-        this.view = view;
+    SealedReader(StoreSnapshot snapshot) {
+        this.snapshot = snapshot;
     }
 
     byte @Nullable [] get(Family family, byte[] key) {
@@ -34,8 +34,9 @@ final class SealedReader {
             next = new Position(at.block(), at.row() + 1, clearEnd);
             if (at.row() < clearEnd) {
                 byte[] value = block.value(at.row());
-                if (CheckedMode.samples(at.row() + view.sequence())) {
-                    StoreChecks.checkAnswer("the open block", key, value, new SealedReader(view).lookUp(family, key));
+                if (CheckedMode.samples(at.row() + snapshot.sequence())) {
+                    StoreChecks.checkAnswer(
+                            "the open block", key, value, new SealedReader(snapshot).lookUp(family, key));
                 }
                 return value;
             }
@@ -44,7 +45,7 @@ final class SealedReader {
     }
 
     private byte @Nullable [] lookUp(Family family, byte[] key) {
-        byte[] loose = view.physical(family, key);
+        byte[] loose = snapshot.physical(family, key);
         if (loose != null) {
             return SealedIdents.isDeletionMarker(loose) ? null : loose;
         }
@@ -53,7 +54,7 @@ final class SealedReader {
 
     private int findClearEnd(Family family, Block block, int row) {
         int end = Math.min(block.rows(), row + LOOKAHEAD_ROWS);
-        try (Rows loose = view.physicalRanges(family, Keys.getInt(block.firstKey(), 0))) {
+        try (Rows loose = snapshot.physicalRanges(family, Keys.getInt(block.firstKey(), 0))) {
             return loose.seekRange(block.key(row), Keys.after(block.key(end - 1)), false)
                     ? Math.min(end, block.rank(loose.key(), false))
                     : end;
@@ -61,7 +62,7 @@ final class SealedReader {
     }
 
     private byte @Nullable [] find(byte[] key) {
-        try (StoredBlocks blocks = new StoredBlocks(view, Keys.getInt(key, 0), true)) {
+        try (StoredBlocks blocks = new StoredBlocks(snapshot, Keys.getInt(key, 0), true)) {
             Block block = blocks.ceiling(key);
             if (block == null) {
                 return null;

@@ -25,10 +25,10 @@ final class SealedRows implements Rows {
     /** Null if the current row is sealed. */
     private byte @Nullable [] looseValue;
 
-    SealedRows(ReadView view, Rows loose, byte[] from, byte[] to, boolean shared) {
+    SealedRows(StoreSnapshot snapshot, Rows loose, byte[] from, byte[] to, boolean shared) {
         this.loose = loose;
         int ident = Keys.getInt(from, 0);
-        blocks = new StoredBlocks(view, ident, shared);
+        blocks = new StoredBlocks(snapshot, ident, shared);
         end = StoredBlocks.start(ident);
         low = from;
         high = min(to, end);

@@ -16,10 +16,11 @@ public final class SeriesCursor implements BlockCursor {
     private final SealedRows rows;
 
     /** Opens a cursor on a stored state, not on a past one or a transaction's. */
-    public SeriesCursor(ReadView view, int ident) {
-        Check.that(!view.isLayered(ident), "blocks are read as they are stored");
+    public SeriesCursor(StoreSnapshot snapshot, int ident) {
+        Check.that(!snapshot.isLayered(ident), "blocks are read as they are stored");
         store = new IndexStore(ident, Family.RECORDS);
-        rows = new SealedRows(view, view.physicalRows(Family.RECORDS, ident), store.start(), store.end(), false);
+        rows = new SealedRows(
+                snapshot, snapshot.physicalRows(Family.RECORDS, ident), store.start(), store.end(), false);
     }
 
     @Override

@@ -18,12 +18,12 @@ final class SnapshotRows implements Rows {
     private static final int KEY_BUFFER_BYTES = 64;
     private static final byte[] EMPTY = new byte[0];
 
-    private final ReadView view;
+    private final StoreSnapshot snapshot;
     private final Family family;
-    private Walk walk;
+    private StoreIterator walk;
     private RocksIterator iterator;
 
-    private final Supplier<Walk> reopen;
+    private final Supplier<StoreIterator> reopen;
 
     private boolean released;
     private boolean recentlyUsed = true;
@@ -42,8 +42,8 @@ final class SnapshotRows implements Rows {
     private byte[] to;
     private boolean narrowed;
 
-    SnapshotRows(ReadView view, Family family, byte[] from, byte[] to, Supplier<Walk> opener) {
-        this.view = view;
+    SnapshotRows(StoreSnapshot snapshot, Family family, byte[] from, byte[] to, Supplier<StoreIterator> opener) {
+        this.snapshot = snapshot;
         this.family = family;
         this.from = from;
         this.to = to;
@@ -51,20 +51,20 @@ final class SnapshotRows implements Rows {
         iterator = walk.iterator();
         reopen = opener;
         emptyRanges = from.length == Integer.BYTES && Arrays.equals(to, Keys.ofInt(Keys.getInt(from, 0) + 1))
-                ? view.emptyRanges(family)
+                ? snapshot.emptyRanges(family)
                 : null;
     }
 
     private void position(byte[] target, boolean backwards) {
         seekPastTombstones(target, backwards);
-        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(target) + view.sequence())) {
+        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(target) + snapshot.sequence())) {
             checkPosition(target, backwards);
         }
     }
 
     /** Repeats a seek without the remembered empty ranges, the iterator pool and the Bloom filter. */
     private void checkPosition(byte[] target, boolean backwards) {
-        try (Walk fresh = view.openUnpooled(family, to)) {
+        try (StoreIterator fresh = snapshot.openUnpooled(family, to)) {
             if (backwards) {
                 fresh.iterator().seekForPrev(target);
             } else {
@@ -88,18 +88,22 @@ final class SnapshotRows implements Rows {
             return;
         }
         int ident = Keys.getInt(from, 0);
-        byte[] start = emptyRanges.skip(ident, target, backwards, view.sequence());
+        byte[] start = emptyRanges.skip(ident, target, backwards, snapshot.sequence());
         long began = Clock.SYSTEM.nanos();
         seekIterator(start, backwards);
         if (Clock.SYSTEM.nanos() - began > SLOW_SEEK_NANOS) {
             byte[] found = checked(iterator.isValid()) ? iterator.key() : backwards ? from : to;
             emptyRanges.learn(
-                    ident, target, backwards, view.sequence(), Arrays.compareUnsigned(found, from) < 0 ? from : found);
+                    ident,
+                    target,
+                    backwards,
+                    snapshot.sequence(),
+                    Arrays.compareUnsigned(found, from) < 0 ? from : found);
         }
     }
 
     private void seekIterator(byte[] target, boolean backwards) {
-        view.countSeek(family);
+        snapshot.countSeek(family);
         if (backwards) {
             iterator.seekForPrev(target);
         } else {
@@ -156,7 +160,7 @@ final class SnapshotRows implements Rows {
 
     @Override
     public boolean endsExactly() {
-        return to.length <= Walk.BOUND_BYTES;
+        return to.length <= StoreIterator.BOUND_BYTES;
     }
 
     @Override
@@ -192,7 +196,7 @@ final class SnapshotRows implements Rows {
 
     @Override
     public byte[] value() {
-        return Objects.requireNonNull(view.values().read(this::copyValue));
+        return Objects.requireNonNull(snapshot.values().read(this::copyValue));
     }
 
     @Override
@@ -222,7 +226,7 @@ final class SnapshotRows implements Rows {
             try {
                 iterator.status();
             } catch (RocksDBException e) {
-                throw view.scanFailed(e);
+                throw snapshot.scanFailed(e);
             }
         }
         return on;
@@ -230,7 +234,7 @@ final class SnapshotRows implements Rows {
 
     private void check() {
         if (closed) {
-            throw view.endedError();
+            throw snapshot.endedError();
         }
         recentlyUsed = true;
         if (released) {
@@ -268,7 +272,7 @@ final class SnapshotRows implements Rows {
             return;
         }
         closed = true;
-        view.closed(this, walk);
+        snapshot.closed(this, walk);
     }
 
     @Override

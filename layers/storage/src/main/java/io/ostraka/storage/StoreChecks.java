@@ -21,7 +21,7 @@ public final class StoreChecks {
      *
      * @param written the records that the same batch wrote
      */
-    public static void checkSeal(Seal seal, ReadView before, ReadView after, Predicate<RecordId> written) {
+    public static void checkSeal(Seal seal, StoreSnapshot before, StoreSnapshot after, Predicate<RecordId> written) {
         IndexStore store = seal.store();
         for (Seal.Segment segment : seal.segments()) {
             List<byte[]> bounds = new ArrayList<>(List.of(segment.from(), segment.to()));
@@ -38,8 +38,8 @@ public final class StoreChecks {
     }
 
     /** Checks the blocks in a range and their two neighbors. */
-    private static void checkBlocks(ReadView view, int ident, byte[] from, byte[] end) {
-        try (StoredBlocks blocks = new StoredBlocks(view, ident, false)) {
+    private static void checkBlocks(StoreSnapshot snapshot, int ident, byte[] from, byte[] end) {
+        try (StoredBlocks blocks = new StoredBlocks(snapshot, ident, false)) {
             var _ = blocks.ceiling(from);
             Block preceding = blocks.step(true);
             byte[] previous = preceding == null ? Keys.ofInt(ident) : preceding.lastKey();
@@ -78,9 +78,9 @@ public final class StoreChecks {
     }
 
     /** Returns the IDs that a snapshot holds within a table's bounds and numbers. */
-    public static List<RecordId> recordsOf(RecordTable table, ReadView view) {
+    public static List<RecordId> recordsOf(RecordTable table, StoreSnapshot snapshot) {
         List<RecordId> ids = new ArrayList<>();
-        try (Rows rows = view.rows(Family.RECORDS, table.firstKey(), Keys.after(table.lastKey()))) {
+        try (Rows rows = snapshot.rows(Family.RECORDS, table.firstKey(), Keys.after(table.lastKey()))) {
             for (boolean found = rows.first(); found; found = rows.next()) {
                 if (table.contains(rows.key())) {
                     ids.add(RecordStore.recordId(rows.key()));

@@ -342,8 +342,8 @@ public final class StoreFiles {
 
     /** Returns the size of a range from its first live key on, which is 0 only if all of it is deleted. */
     public long remainingBytes(Family family, byte[] from, byte[] to) {
-        try (ReadView view = engine.read();
-                Rows rows = view.rows(family, from, to)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows rows = snapshot.rows(family, from, to)) {
             return rows.first() ? Math.max(1, engine.estimatedBytes(family, rows.key(), to)) : 0;
         }
     }

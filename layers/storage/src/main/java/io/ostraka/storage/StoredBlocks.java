@@ -16,7 +16,7 @@ final class StoredBlocks implements AutoCloseable {
     private static final RecentBlocks RECENT =
             new RecentBlocks(Runtime.getRuntime().maxMemory() / 32);
 
-    private final ReadView view;
+    private final StoreSnapshot snapshot;
     private final int ident;
     private final Rows rows;
     private final boolean shared;
@@ -28,11 +28,11 @@ final class StoredBlocks implements AutoCloseable {
     private byte[] lastKey = {};
 
     /** Opens a cursor. A long scan should not be {@code shared}, because it would displace the blocks of point reads. */
-    StoredBlocks(ReadView view, int ident, boolean shared) {
-        this.view = view;
+    StoredBlocks(StoreSnapshot snapshot, int ident, boolean shared) {
+        this.snapshot = snapshot;
         this.ident = ident;
         this.shared = shared;
-        rows = view.physicalRanges(Family.INDEX, ident);
+        rows = snapshot.physicalRanges(Family.INDEX, ident);
     }
 
     /** Returns a bound after an ident's loose keys and before its blocks. No KeyString starts with 0xFF. */
@@ -114,7 +114,7 @@ final class StoredBlocks implements AutoCloseable {
             opened = new WeakReference<>(block);
             return block;
         } catch (IllegalArgumentException e) {
-            throw view.scanFailed(new RocksDBException(
+            throw snapshot.scanFailed(new RocksDBException(
                     e.getMessage(), new Status(Status.Code.Corruption, Status.SubCode.None, e.getMessage())));
         }
     }

@@ -3,7 +3,7 @@
  *
  * <p><b>Way through.</b> {@link DataFolder} locks a folder and checks its {@link Stamp}. {@link Engine} opens the
  * database in it with the {@link StorageResources} all engines of the process share. A {@link Batch} is written
- * atomically; a {@link ReadView} is a snapshot with gets and {@link Rows}. {@link RecordStore} and {@link IndexStore}
+ * atomically; a {@link StoreSnapshot} is a snapshot with gets and {@link Rows}. {@link RecordStore} and {@link IndexStore}
  * lay out the keys of one collection and one index; {@link KeyLookup} finds records by a key.
  * {@link JournalWriter} and {@link JournalReader} keep the journal of a single member. {@link SpillFolder} holds the temporary files of queries beside it.
  *

@@ -40,9 +40,9 @@ class BlockCompressorTest {
             }
             engine.flush();
             engine.compact(Family.RECORDS, STORE.start(), STORE.end(), true, () -> {});
-            try (ReadView view = engine.read()) {
+            try (StoreSnapshot snapshot = engine.read()) {
                 IntStream.rangeClosed(1, RECORDS)
-                        .forEach(n -> assertThat(view.stored(Family.RECORDS, STORE.key(RecordId.of(n))))
+                        .forEach(n -> assertThat(snapshot.stored(Family.RECORDS, STORE.key(RecordId.of(n))))
                                 .isEqualTo(message(n)));
             }
             return engine.files().tables().stream()
@@ -62,8 +62,8 @@ class BlockCompressorTest {
         long stored = rewrittenBytes(BlockCompressor.DEFAULT, true);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0));
                 Engine engine = Engine.open(root.resolve("db"), resources);
-                ReadView view = engine.read();
-                Rows rows = view.sequentialRows(Family.RECORDS, STORE.start(), STORE.end())) {
+                StoreSnapshot snapshot = engine.read();
+                Rows rows = snapshot.sequentialRows(Family.RECORDS, STORE.start(), STORE.end())) {
             assertThat(rows.first()).isTrue();
             long before = bytesReadByThisThread();
             assertThat(rows.skip(RECORDS)).isEqualTo(RECORDS - 1);

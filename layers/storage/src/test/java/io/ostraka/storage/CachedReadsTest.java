@@ -26,7 +26,7 @@ class CachedReadsTest {
     private static final IndexStore INDEX = new IndexStore(8);
     private static final int IDS = 9_000;
 
-    private record Past(ReadView view, NavigableMap<Integer, byte[]> expected) {}
+    private record Past(StoreSnapshot snapshot, NavigableMap<Integer, byte[]> expected) {}
 
     @TempDir
     Path directory;
@@ -44,7 +44,7 @@ class CachedReadsTest {
                 write(engine, model, random);
                 snapshots.add(new Past(engine.read(), new TreeMap<>(model)));
                 if (snapshots.size() > 5) {
-                    snapshots.remove(random.nextInt(5)).view().close();
+                    snapshots.remove(random.nextInt(5)).snapshot().close();
                 }
                 check(snapshots.get(random.nextInt(snapshots.size())), random);
                 check(snapshots.getLast(), random);
@@ -81,16 +81,16 @@ class CachedReadsTest {
 
     private static void check(Past past, Random random) {
         random.ints(30, 1, IDS)
-                .forEach(id -> assertThat(RECORDS.get(past.view(), RecordId.of(id)))
+                .forEach(id -> assertThat(RECORDS.get(past.snapshot(), RecordId.of(id)))
                         .isEqualTo(past.expected().get(id)));
-        try (RecordScan scan = new RecordScan(past.view(), RECORDS, RecordId.START)) {
+        try (RecordScan scan = new RecordScan(past.snapshot(), RECORDS, RecordId.START)) {
             assertThat(past.expected().entrySet().stream()
                             .filter(entry -> !Arrays.equals(scan.next(), entry.getValue())
                                     || scan.id().number() != entry.getKey()))
                     .isEmpty();
             assertThat(scan.next()).isNull();
         }
-        try (Rows rows = INDEX.ranges(past.view())) {
+        try (Rows rows = INDEX.ranges(past.snapshot())) {
             for (int i = 0; i < 12; i++) {
                 int low = random.nextBoolean() ? 0 : random.nextInt(IDS);
                 int high = random.nextBoolean() ? IDS : random.nextInt(low, IDS) + 1;
@@ -122,10 +122,10 @@ class CachedReadsTest {
                 }
             });
             do {
-                try (ReadView view = engine.read()) {
+                try (StoreSnapshot snapshot = engine.read()) {
                     for (int id = 1; id <= 40; id++) {
-                        assertThat(RECORDS.get(view, RecordId.of(id)))
-                                .isEqualTo(view.stored(Family.RECORDS, RECORDS.key(RecordId.of(id))));
+                        assertThat(RECORDS.get(snapshot, RecordId.of(id)))
+                                .isEqualTo(snapshot.stored(Family.RECORDS, RECORDS.key(RecordId.of(id))));
                     }
                 }
             } while (!writer.isDone());
@@ -139,9 +139,10 @@ class CachedReadsTest {
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache(8 << 20))) {
             store(resources, live);
             try (Engine engine = Engine.open(directory, resources);
-                    ReadView view = engine.read()) {
-                assertThat(RECORDS.get(view, RecordId.of(new byte[] {1}, 1))).isNull();
-                assertThat(RECORDS.get(view, live)).containsExactly(1);
+                    StoreSnapshot snapshot = engine.read()) {
+                assertThat(RECORDS.get(snapshot, RecordId.of(new byte[] {1}, 1)))
+                        .isNull();
+                assertThat(RECORDS.get(snapshot, live)).containsExactly(1);
             }
         }
     }
@@ -153,9 +154,9 @@ class CachedReadsTest {
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache(8 << 20))) {
             store(resources, ids.toArray(RecordId[]::new));
             try (Engine engine = Engine.open(directory, resources);
-                    ReadView view = engine.read()) {
-                ids.forEach(id -> view.cache().fill(RECORDS.ident(), id.number(), view.sequence(), null));
-                assertThatThrownBy(() -> ids.forEach(id -> RECORDS.get(view, id)))
+                    StoreSnapshot snapshot = engine.read()) {
+                ids.forEach(id -> snapshot.cache().fill(RECORDS.ident(), id.number(), snapshot.sequence(), null));
+                assertThatThrownBy(() -> ids.forEach(id -> RECORDS.get(snapshot, id)))
                         .hasMessageStartingWith("Checked mode: the record cache has nothing");
             }
         }

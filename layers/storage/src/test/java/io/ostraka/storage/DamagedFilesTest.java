@@ -73,8 +73,8 @@ class DamagedFilesTest {
         resources.close();
         resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0));
         try (Engine engine = open();
-                ReadView view = engine.read();
-                Rows rows = STORE.rows(view)) {
+                StoreSnapshot snapshot = engine.read();
+                Rows rows = STORE.rows(snapshot)) {
             assertThatThrownBy(() -> {
                         boolean on = rows.first();
                         while (on) {

@@ -46,9 +46,9 @@ class EngineTest {
         }
     }
 
-    private static List<Long> ids(RecordStore store, ReadView view) {
+    private static List<Long> ids(RecordStore store, StoreSnapshot snapshot) {
         List<Long> ids = new ArrayList<>();
-        try (Rows rows = store.rows(view)) {
+        try (Rows rows = store.rows(snapshot)) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 ids.add(RecordStore.recordId(rows.key()).number());
             }
@@ -62,9 +62,11 @@ class EngineTest {
         put(new RecordStore(7), 2, "two");
         engine.close();
         engine = Engine.open(folder.resolve("db"), resources);
-        try (ReadView view = engine.read()) {
-            assertThat(ids(new RecordStore(7), view)).containsExactly(1L, 2L);
-            assertThat(new RecordStore(7).get(view, RecordId.of(2))).asString().isEqualTo("two");
+        try (StoreSnapshot snapshot = engine.read()) {
+            assertThat(ids(new RecordStore(7), snapshot)).containsExactly(1L, 2L);
+            assertThat(new RecordStore(7).get(snapshot, RecordId.of(2)))
+                    .asString()
+                    .isEqualTo("two");
         }
     }
 
@@ -85,12 +87,12 @@ class EngineTest {
             batch.put(Family.INDEX, longKey, new byte[] {7});
             engine.write(batch);
         }
-        try (ReadView view = engine.read()) {
-            assertThat(view.get(Family.INDEX, longKey)).containsExactly(7);
-            assertThat(view.get(Family.OPLOG, new byte[] {1})).isNull();
-            assertThat(view.get(Family.OPLOG, new byte[] {60})).isNull();
+        try (StoreSnapshot snapshot = engine.read()) {
+            assertThat(snapshot.get(Family.INDEX, longKey)).containsExactly(7);
+            assertThat(snapshot.get(Family.OPLOG, new byte[] {1})).isNull();
+            assertThat(snapshot.get(Family.OPLOG, new byte[] {60})).isNull();
             for (int i = 0; i < sizes.length; i++) {
-                assertThat(view.get(Family.OPLOG, new byte[] {(byte) (10 + i)}))
+                assertThat(snapshot.get(Family.OPLOG, new byte[] {(byte) (10 + i)}))
                         .isEqualTo(Arrays.copyOfRange(source, i, i + sizes[i]));
             }
         }
@@ -99,9 +101,9 @@ class EngineTest {
     @Test
     void aViewDoesNotSeeWhatCameLater() {
         put(new RecordStore(7), 1, "one");
-        try (ReadView view = engine.read()) {
+        try (StoreSnapshot snapshot = engine.read()) {
             put(new RecordStore(7), 2, "two");
-            assertThat(ids(new RecordStore(7), view)).containsExactly(1L);
+            assertThat(ids(new RecordStore(7), snapshot)).containsExactly(1L);
         }
         assertThat(engine.openViews()).isZero();
     }
@@ -112,15 +114,15 @@ class EngineTest {
         put(new RecordStore(8), 1, "other");
         put(new RecordStore(6), 9, "before");
         put(new RecordStore(7), 300, "three hundred");
-        try (ReadView view = engine.read();
-                Rows rows = new RecordStore(7).rows(view)) {
-            assertThat(ids(new RecordStore(7), view)).containsExactly(5L, 300L);
+        try (StoreSnapshot snapshot = engine.read();
+                Rows rows = new RecordStore(7).rows(snapshot)) {
+            assertThat(ids(new RecordStore(7), snapshot)).containsExactly(5L, 300L);
             assertThat(rows.last()).isTrue();
             assertThat(RecordStore.recordId(rows.key()).number()).isEqualTo(300);
             assertThat(rows.previous()).isTrue();
             assertThat(rows.previous()).as("the record of ident 6 is not ours").isFalse();
-            assertThat(new RecordStore(7).last(view)).contains(RecordId.of(300));
-            assertThat(new RecordStore(9).last(view)).isEmpty();
+            assertThat(new RecordStore(7).last(snapshot)).contains(RecordId.of(300));
+            assertThat(new RecordStore(9).last(snapshot)).isEmpty();
         }
     }
 
@@ -132,9 +134,9 @@ class EngineTest {
             new RecordStore(7).deleteAll(batch);
             engine.write(batch);
         }
-        try (ReadView view = engine.read()) {
-            assertThat(ids(new RecordStore(7), view)).isEmpty();
-            assertThat(ids(new RecordStore(8), view)).containsExactly(1L);
+        try (StoreSnapshot snapshot = engine.read()) {
+            assertThat(ids(new RecordStore(7), snapshot)).isEmpty();
+            assertThat(ids(new RecordStore(8), snapshot)).containsExactly(1L);
         }
     }
 
@@ -144,7 +146,7 @@ class EngineTest {
         byte[] key = {5};
         byte[] wide = new byte[(int) (StorageLimits.DEFAULT.memtableBytes() / 8)];
         for (int i = 0; i < 20; i++) {
-            try (ReadView before = engine.read();
+            try (StoreSnapshot before = engine.read();
                     KeyLookup used = store.lookup(before)) {
                 assertThat(count(used, key)).isEqualTo(i);
                 try (Batch batch = engine.batch()) {
@@ -153,7 +155,7 @@ class EngineTest {
                     // What has been written by now is often more than idle ones are kept for.
                     new IndexStore(4).put(batch, new byte[] {(byte) i}, RecordId.of(1), wide);
                     long sequence = engine.write(batch);
-                    try (ReadView after = engine.read();
+                    try (StoreSnapshot after = engine.read();
                             KeyLookup fresh = store.lookup(after);
                             KeyLookup next = store.lookup(after)) {
                         assertThat(after.sequence()).isEqualTo(sequence).isNotEqualTo(before.sequence());
@@ -187,8 +189,8 @@ class EngineTest {
             engine.write(batch);
         }
         List<String> seen = new ArrayList<>();
-        try (ReadView view = engine.read();
-                Rows rows = store.rows(view)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows rows = store.rows(snapshot)) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 seen.add(IndexStore.keyString(rows.key())[0] + "/" + IndexStore.recordId(rows.key()));
             }
@@ -199,17 +201,18 @@ class EngineTest {
     @Test
     void closingTheEngineEndsOpenReadersInsteadOfTheProcess() {
         put(new RecordStore(7), 1, "one");
-        ReadView view = engine.read();
-        Rows rows = new RecordStore(7).rows(view);
+        StoreSnapshot snapshot = engine.read();
+        Rows rows = new RecordStore(7).rows(snapshot);
         assertThat(rows.first()).isTrue();
         engine.close();
         assertThatThrownBy(rows::next)
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(INTERRUPTED_AT_SHUTDOWN));
-        assertThatThrownBy(() -> new RecordStore(7).get(view, RecordId.of(1))).isInstanceOf(CommandException.class);
+        assertThatThrownBy(() -> new RecordStore(7).get(snapshot, RecordId.of(1)))
+                .isInstanceOf(CommandException.class);
         assertThatThrownBy(engine::read).isInstanceOf(CommandException.class);
         rows.close();
-        view.close();
+        snapshot.close();
     }
 
     @Test
@@ -223,8 +226,8 @@ class EngineTest {
             readers.add(Thread.ofPlatform().start(() -> {
                 try {
                     while (true) {
-                        try (ReadView view = engine.read()) {
-                            ids(new RecordStore(7), view);
+                        try (StoreSnapshot snapshot = engine.read()) {
+                            ids(new RecordStore(7), snapshot);
                         }
                     }
                 } catch (Throwable e) {
@@ -253,8 +256,8 @@ class EngineTest {
         engine.checkpoint(folder.resolve("copy"));
         put(new RecordStore(7), 2, "two");
         try (Engine copy = Engine.open(folder.resolve("copy"), resources);
-                ReadView view = copy.read()) {
-            assertThat(ids(new RecordStore(7), view)).containsExactly(1L);
+                StoreSnapshot snapshot = copy.read()) {
+            assertThat(ids(new RecordStore(7), snapshot)).containsExactly(1L);
         }
     }
 
@@ -309,8 +312,8 @@ class EngineTest {
         assertThat(engine.property("num-entries-active-mem-table")).isEqualTo(IndexCompaction.MIN_BURST);
         engine.tuneCompaction();
         assertThat(engine.property("num-entries-active-mem-table")).isZero();
-        try (ReadView view = engine.read();
-                Rows rows = new IndexStore(8).rows(view)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows rows = new IndexStore(8).rows(snapshot)) {
             assertThat(rows.first()).isTrue();
             assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(IndexCompaction.MIN_BURST - 1);
         }
@@ -319,7 +322,7 @@ class EngineTest {
     @Test
     void releasingASnapshotDoesNotRewriteTheOplog() throws IOException {
         List<Path> files;
-        try (ReadView _ = engine.read();
+        try (StoreSnapshot _ = engine.read();
                 Batch batch = engine.batch()) {
             batch.put(Family.OPLOG, Keys.ofInt(1), new byte[100]);
             engine.write(batch);

@@ -21,8 +21,8 @@ class IdleIteratorTest {
                 records.put(insert, RecordId.of(i), new byte[] {i});
             }
             engine.write(insert);
-            try (ReadView view = engine.read();
-                    Rows rows = records.rows(view)) {
+            try (StoreSnapshot snapshot = engine.read();
+                    Rows rows = records.rows(snapshot)) {
                 records.deleteAll(drop);
                 engine.write(drop);
                 List<Integer> seen = new ArrayList<>();

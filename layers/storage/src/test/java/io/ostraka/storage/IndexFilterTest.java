@@ -69,8 +69,8 @@ class IndexFilterTest {
                 }
                 engine.flush();
             }
-            try (ReadView view = engine.read();
-                    KeyLookup lookup = index.lookup(view)) {
+            try (StoreSnapshot snapshot = engine.read();
+                    KeyLookup lookup = index.lookup(snapshot)) {
                 for (int i = 0; i < 1_000; i++) {
                     assertThat(records(lookup, keyOf(kinds.get(i % kinds.size()).get())))
                             .isEmpty();
@@ -108,12 +108,13 @@ class IndexFilterTest {
                     }
                     engine.writeUnlogged(batch);
                 }
-                try (ReadView view = engine.read()) {
+                try (StoreSnapshot snapshot = engine.read()) {
                     for (byte[] key : keys) {
-                        try (KeyLookup lookup = index.lookup(view)) {
+                        try (KeyLookup lookup = index.lookup(snapshot)) {
                             assertThat(records(lookup, key)).isEqualTo(List.copyOf(model.get(key)));
                         }
-                        checkPrefixScan(view, model, Arrays.copyOf(key, Math.max(2, key.length - random.nextInt(5))));
+                        checkPrefixScan(
+                                snapshot, model, Arrays.copyOf(key, Math.max(2, key.length - random.nextInt(5))));
                     }
                 }
             }
@@ -121,11 +122,11 @@ class IndexFilterTest {
     }
 
     /** Reuses the pooled iterator that the lookup has left. */
-    private void checkPrefixScan(ReadView view, NavigableMap<byte[], SortedSet<Long>> model, byte[] prefix) {
+    private void checkPrefixScan(StoreSnapshot snapshot, NavigableMap<byte[], SortedSet<Long>> model, byte[] prefix) {
         boolean backwards = random.nextBoolean();
         byte[] low = index.from(prefix);
         List<Long> found = new ArrayList<>();
-        try (Rows rows = index.ranges(view)) {
+        try (Rows rows = index.ranges(snapshot)) {
             for (boolean on = rows.seekRange(low, Keys.after(low), backwards);
                     on && Arrays.compareUnsigned(rows.key(), low) >= 0;
                     on = backwards ? rows.previous() : rows.next()) {

@@ -55,8 +55,8 @@ class OverlayTest {
                 boolean inOrder = Arrays.compareUnsigned(one, other) <= 0;
                 byte[] from = inOrder ? one : other;
                 byte[] to = inOrder ? other : one;
-                try (ReadView snapshot = engine.read();
-                        ReadView view = snapshot.under(overlay)) {
+                try (StoreSnapshot snapshot = engine.read();
+                        StoreSnapshot view = snapshot.under(overlay)) {
                     byte[] any = key();
                     assertThat(view.get(Family.INDEX, any)).as("seed %d", seed).isEqualTo(model.get(any));
                     try (Rows rows = view.rows(Family.INDEX, from, to)) {

@@ -64,7 +64,7 @@ class RangeSweepTest {
     @Test
     void tombstonesThatASnapshotKeptInTheLastLevelAreFreed() {
         List<Path> before = engine.files().tables();
-        try (ReadView _ = engine.read()) {
+        try (StoreSnapshot _ = engine.read()) {
             delete(7);
             moveDown();
         }
@@ -85,7 +85,7 @@ class RangeSweepTest {
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void aDroppedRangeLeavesNoFile(boolean compactedUnderSnapshot) {
-        try (ReadView _ = engine.read();
+        try (StoreSnapshot _ = engine.read();
                 Batch batch = engine.batch()) {
             RECORDS.deleteAll(batch);
             engine.writeUnlogged(batch);

@@ -44,16 +44,16 @@ class RecordFetcherTest {
                 engine.flush();
             }
             try (Engine engine = Engine.open(directory, resources);
-                    ReadView view = engine.read();
+                    StoreSnapshot snapshot = engine.read();
                     Batch later = engine.batch()) {
                 RECORDS.delete(later, ids.get(100));
                 engine.write(later);
                 AtomicLong clock = new AtomicLong();
                 List<byte[]> found = new ArrayList<>();
-                new RecordFetcher(view, RECORDS, () -> clock.addAndGet(nanosPerReading))
+                new RecordFetcher(snapshot, RECORDS, () -> clock.addAndGet(nanosPerReading))
                         .fetch(ids, (position, document) -> found.add(document) && position < 199);
                 assertThat(found).containsExactly(Arrays.copyOf(expected, 200));
-                assertThat(ids).allMatch(id -> view.cachedRecord(RECORDS.ident(), id.number()) == null);
+                assertThat(ids).allMatch(id -> snapshot.cachedRecord(RECORDS.ident(), id.number()) == null);
             }
         }
     }

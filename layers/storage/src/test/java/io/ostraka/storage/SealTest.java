@@ -49,10 +49,10 @@ class SealTest {
         resources.close();
     }
 
-    private void commit(BiConsumer<Batch, ReadView> writes) {
+    private void commit(BiConsumer<Batch, StoreSnapshot> writes) {
         try (Batch batch = engine.batch();
-                ReadView view = engine.read()) {
-            writes.accept(batch, view);
+                StoreSnapshot snapshot = engine.read()) {
+            writes.accept(batch, snapshot);
             engine.write(batch);
         }
     }
@@ -60,14 +60,14 @@ class SealTest {
     private void prepare(Family family) {
         store = new IndexStore(7, family);
         commit(new Seal(store, List.of())::apply);
-        commit((batch, view) -> write(batch, view, 400));
+        commit((batch, snapshot) -> write(batch, snapshot, 400));
     }
 
     private byte[] anyKey() {
         return keys.get(random.nextInt(keys.size()));
     }
 
-    private void write(Batch batch, ReadView view, int count) {
+    private void write(Batch batch, StoreSnapshot snapshot, int count) {
         for (int i = 0; i < count; i++) {
             int time = keys.size() - (random.nextInt(20) == 0 ? random.nextInt(500) : 0);
             RecordId id = SeriesKeys.id(new byte[] {(byte) (20 + random.nextInt(3))}, time, keys.size() + 1L);
@@ -82,14 +82,14 @@ class SealTest {
             if (random.nextInt(10) == 0) {
                 key = anyKey();
                 model.remove(key);
-                batch.delete(view, store.family(), key);
+                batch.delete(snapshot, store.family(), key);
             }
         }
     }
 
     private SealPlanner.Step plan(byte[] from) {
-        try (ReadView view = engine.read()) {
-            return SealPlanner.plan(view, store, from, random.nextBoolean());
+        try (StoreSnapshot snapshot = engine.read()) {
+            return SealPlanner.plan(snapshot, store, from, random.nextBoolean());
         }
     }
 
@@ -107,26 +107,27 @@ class SealTest {
         prepare(family);
         for (int round = 0; round < 12; round++) {
             Seal seal = plan(store.start()).seal();
-            commit((batch, view) -> write(batch, view, random.nextInt(300)));
-            commit((batch, view) -> {
-                write(batch, view, 40);
-                seal.apply(batch, view);
+            commit((batch, snapshot) -> write(batch, snapshot, random.nextInt(300)));
+            commit((batch, snapshot) -> {
+                write(batch, snapshot, 40);
+                seal.apply(batch, snapshot);
                 keys.reversed().stream()
                         .limit(400)
-                        .forEach(key -> assertThat(batch.get(view, family, key)).isEqualTo(model.get(key)));
-                write(batch, view, 40);
+                        .forEach(key ->
+                                assertThat(batch.get(snapshot, family, key)).isEqualTo(model.get(key)));
+                write(batch, snapshot, 40);
             });
             compareWithModel();
         }
-        commit((batch, view) -> model.keySet().forEach(key -> batch.delete(view, family, key)));
+        commit((batch, snapshot) -> model.keySet().forEach(key -> batch.delete(snapshot, family, key)));
         sealAll();
         assertNothingStored();
     }
 
     private void assertNothingStored() {
-        try (ReadView view = engine.read();
-                Rows loose = view.physicalRows(store.family(), 7);
-                Rows blocks = view.physicalRows(Family.INDEX, 7)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows loose = snapshot.physicalRows(store.family(), 7);
+                Rows blocks = snapshot.physicalRows(Family.INDEX, 7)) {
             assertThat(loose.first() || blocks.first()).as("anything is left").isFalse();
         }
     }
@@ -135,10 +136,10 @@ class SealTest {
     void aDeletionDropsWholeBlocksWithoutMarkers() {
         prepare(Family.RECORDS);
         sealAll();
-        commit((batch, view) -> {
+        commit((batch, snapshot) -> {
             NavigableSet<RecordId> all = ids(_ -> true);
-            delete(batch, view, all);
-            Seal.dropping(view, 7, all).apply(batch, view);
+            delete(batch, snapshot, all);
+            Seal.dropping(snapshot, 7, all).apply(batch, snapshot);
         });
         assertNothingStored();
     }
@@ -152,16 +153,16 @@ class SealTest {
             byte[] spared = anyKey();
             Seal drop;
             NavigableSet<RecordId> deleted = ids(key -> !Arrays.equals(key, spared));
-            try (ReadView view = engine.read()) {
-                drop = Seal.dropping(view, 7, deleted);
+            try (StoreSnapshot snapshot = engine.read()) {
+                drop = Seal.dropping(snapshot, 7, deleted);
             }
             dropped += drop.segments().size();
-            commit((batch, view) -> write(batch, view, random.nextInt(2) * 30));
-            commit((batch, view) -> {
-                write(batch, view, 30);
-                delete(batch, view, deleted);
-                drop.apply(batch, view);
-                write(batch, view, 100);
+            commit((batch, snapshot) -> write(batch, snapshot, random.nextInt(2) * 30));
+            commit((batch, snapshot) -> {
+                write(batch, snapshot, 30);
+                delete(batch, snapshot, deleted);
+                drop.apply(batch, snapshot);
+                write(batch, snapshot, 100);
             });
             compareWithModel();
         }
@@ -175,21 +176,22 @@ class SealTest {
                 .toList());
     }
 
-    private void delete(Batch batch, ReadView view, NavigableSet<RecordId> ids) {
+    private void delete(Batch batch, StoreSnapshot snapshot, NavigableSet<RecordId> ids) {
         for (RecordId id : ids) {
             byte[] key = new RecordStore(7).key(id);
             model.remove(key);
-            batch.delete(view, Family.RECORDS, key);
+            batch.delete(snapshot, Family.RECORDS, key);
         }
     }
 
     private void compareWithModel() {
-        try (ReadView view = engine.read();
-                Rows rows = store.rows(view);
-                Rows ranges = store.ranges(view)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows rows = store.rows(snapshot);
+                Rows ranges = store.ranges(snapshot)) {
             keys.stream()
                     .sorted(Arrays::compareUnsigned)
-                    .forEach(key -> assertThat(view.get(store.family(), key)).isEqualTo(model.get(key)));
+                    .forEach(
+                            key -> assertThat(snapshot.get(store.family(), key)).isEqualTo(model.get(key)));
             assertThat(rows.first()).isTrue();
             assertThat(rows.skip(Long.MAX_VALUE)).isEqualTo(model.size() - 1);
             byte[] at = null;
@@ -223,8 +225,8 @@ class SealTest {
     void anOpenCursorDoesNotRetainItsBlock() {
         prepare(Family.RECORDS);
         sealAll();
-        try (ReadView view = engine.read();
-                SeriesCursor cursor = new SeriesCursor(view, 7)) {
+        try (StoreSnapshot snapshot = engine.read();
+                SeriesCursor cursor = new SeriesCursor(snapshot, 7)) {
             assertThat(cursor.seek(new byte[0], false)).isTrue();
             WeakReference<Object> block = new WeakReference<>(Objects.requireNonNull(cursor.block()));
             System.gc();
@@ -240,16 +242,16 @@ class SealTest {
     void aDamagedBlockFailsTheRead() {
         prepare(Family.RECORDS);
         sealAll();
-        commit((batch, view) -> {
-            try (Rows blocks = view.physicalRows(Family.INDEX, 7)) {
+        commit((batch, snapshot) -> {
+            try (Rows blocks = snapshot.physicalRows(Family.INDEX, 7)) {
                 assertThat(blocks.first()).isTrue();
                 byte[] value = blocks.value();
                 value[value.length / 2]++;
                 batch.put(Family.INDEX, blocks.key(), value);
             }
         });
-        try (ReadView view = engine.read()) {
-            assertThatThrownBy(() -> view.get(Family.RECORDS, model.firstKey()))
+        try (StoreSnapshot snapshot = engine.read()) {
+            assertThatThrownBy(() -> snapshot.get(Family.RECORDS, model.firstKey()))
                     .isInstanceOfSatisfying(
                             StorageFailure.class,
                             failure -> assertThat(failure.isDamage()).isTrue());

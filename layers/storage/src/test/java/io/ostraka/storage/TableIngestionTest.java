@@ -68,8 +68,8 @@ class TableIngestionTest {
 
     private static List<Long> numbers(Engine store) {
         List<Long> numbers = new ArrayList<>();
-        try (ReadView view = store.read();
-                Rows rows = STORE.rows(view)) {
+        try (StoreSnapshot snapshot = store.read();
+                Rows rows = STORE.rows(snapshot)) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 numbers.add(RecordId.numberAtEnd(rows.key()));
             }
@@ -188,13 +188,13 @@ class TableIngestionTest {
 
     @Test
     void cachesAndWatchesFollowAnIngestion() {
-        try (ReadView before = engine.read();
+        try (StoreSnapshot before = engine.read();
                 RecordWatch watch = engine.watchRecords(7)) {
             assertThat(STORE.get(before, id(2))).isNull();
             before.emptyRanges(Family.RECORDS).learn(7, STORE.start(), false, before.sequence(), STORE.end());
             write(batch -> batch.ingest(table(1, 3)));
 
-            try (ReadView after = engine.read()) {
+            try (StoreSnapshot after = engine.read()) {
                 for (int repeat = 0; repeat < 2; repeat++) {
                     assertThat(STORE.get(before, id(2))).isNull();
                     assertThat(STORE.get(after, id(2))).isEqualTo(DOCUMENT.toByteArray());
@@ -208,7 +208,7 @@ class TableIngestionTest {
 
     @Test
     void otherWritesOfTheBatchKeepTheirOrder() {
-        try (ReadView view = engine.read()) {
+        try (StoreSnapshot snapshot = engine.read()) {
             write(batch -> {
                 batch.deleteRange(Family.RECORDS, STORE.start(), STORE.key(id(5)));
                 batch.ingest(table(1, 2));
@@ -216,7 +216,8 @@ class TableIngestionTest {
                 batch.ingest(table(21, 21));
                 batch.ingest(table(31, 31));
                 STORE.delete(batch, id(11));
-                assertThat(batch.get(view, Family.RECORDS, STORE.key(id(21)))).isEqualTo(DOCUMENT.toByteArray());
+                assertThat(batch.get(snapshot, Family.RECORDS, STORE.key(id(21))))
+                        .isEqualTo(DOCUMENT.toByteArray());
                 batch.deleteRecordRun(LongStream.range(40, 60)
                         .mapToObj(number -> STORE.key(id(number)))
                         .toList());

@@ -125,7 +125,7 @@ final class ClusterRole {
 
     private static MemberStore store(Member member, Operation lifetime) {
         return new MemberStore(
-                member.views(),
+                member.snapshots(),
                 member.collections(),
                 member.atomicWrite(),
                 member.set().format(),

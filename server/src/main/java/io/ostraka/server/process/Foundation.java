@@ -217,8 +217,8 @@ final class Foundation implements AutoCloseable {
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
         ResourceHistory resources = new ResourceHistory(settings.clock());
         CommandTable ungated = commands.and(fence.around(control.commands())).and(List.of(resources.command()));
-        CommandTable own =
-                CommandTable.of(WriteConcernGate.wrap(ungated.all(), new WriteConcern(member.set(), member.views())));
+        CommandTable own = CommandTable.of(
+                WriteConcernGate.wrap(ungated.all(), new WriteConcern(member.set(), member.snapshots())));
         FailPoints failPoints = new FailPoints(cursors);
         boolean tests = settings.parameters().testCommands();
         CommandTable table = tests ? own.and(List.of(failPoints.command())) : own;

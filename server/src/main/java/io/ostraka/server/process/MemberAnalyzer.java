@@ -27,7 +27,7 @@ final class MemberAnalyzer {
                 member.settings().ids());
         return new AnalyzerCommands(
                         NodeCommands.snapshots(member),
-                        member.views(),
+                        member.snapshots(),
                         store,
                         member.rules(),
                         member.settings(),
@@ -43,7 +43,7 @@ final class MemberAnalyzer {
                 LeadingFilter::of,
                 () -> member.rules().all().analyzers(),
                 (batch, operation) -> {
-                    boolean dropped = member.views()
+                    boolean dropped = member.snapshots()
                             .catalog()
                             .find(batch.namespace())
                             .filter(collection -> collection.uuidValue().equals(batch.uuid()))

@@ -149,13 +149,13 @@ public final class MemberProcess implements AutoCloseable {
             member = opened;
             searching = new LuceneSearch(new SearchParts(
                     settings.folder.resolve("search"),
-                    member.views(),
+                    member.snapshots(),
                     member::truncate,
                     member.diskMonitor(),
                     member.taskRunner(),
                     process.clock()));
             search = searching;
-            member.views().useSearch(search);
+            member.snapshots().useSearch(search);
             member.parameters().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
@@ -194,7 +194,7 @@ public final class MemberProcess implements AutoCloseable {
         member.startMaintenance();
         cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
         foundation.tasks().task("housekeeping").onPlatformThread().every(Duration.ofSeconds(1), _ -> {
-            member.views().keySampler().tick(process.clock());
+            member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();
             member.failure().ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance);
         });
@@ -325,8 +325,8 @@ public final class MemberProcess implements AutoCloseable {
         all.addAll(cluster.commands());
         cluster.fenceDdl(all);
         all.add(fence.rejoinCommand(cluster::checkRejoin));
-        all.add(member.views().keySampler().command(member.settings().clock()));
-        all.add(member.views().keySampler().loadCommand());
+        all.add(member.snapshots().keySampler().command(member.settings().clock()));
+        all.add(member.snapshots().keySampler().loadCommand());
         return CommandTable.of(fence.around(NodeCommands.transactional(member, all)));
     }
 
@@ -376,7 +376,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     private Parameters.Parameter keySampling() {
-        Consumer<Boolean> apply = on -> member.views()
+        Consumer<Boolean> apply = on -> member.snapshots()
                 .keySampler()
                 .setEnabled(on && settings.kind != Kind.ALONE, member.settings().clock());
         apply.accept(true);
@@ -393,7 +393,7 @@ public final class MemberProcess implements AutoCloseable {
     }
 
     private Role role() {
-        MemberRole role = new MemberRole(member.views(), member.set());
+        MemberRole role = new MemberRole(member.snapshots(), member.set());
         return new Role() {
             @Override
             public boolean isWritable() {

@@ -3,8 +3,8 @@ package io.ostraka.server.process;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.security.user.UserStore;
 import io.ostraka.sharding.shard.StoredRows;
@@ -18,11 +18,11 @@ import org.jspecify.annotations.NullMarked;
 
 /** Keeps users and roles in a member's replicated collections. */
 @NullMarked
-record MemberUserStore(Views views, AtomicWrite writes) implements UserStore {
+record MemberUserStore(Snapshots snapshots, AtomicWrite writes) implements UserStore {
     @Override
     public <T> T read(Function<UserStore.Reader, T> body) {
-        try (View view = views.open()) {
-            return body.apply(new Snapshot(view));
+        try (Snapshot snapshot = snapshots.open()) {
+            return body.apply(new SnapshotReader(snapshot));
         }
     }
 
@@ -35,29 +35,29 @@ record MemberUserStore(Views views, AtomicWrite writes) implements UserStore {
                 evaluation -> body.apply(new Changes(evaluation)));
     }
 
-    private static class Snapshot implements UserStore.Reader {
-        private final View view;
+    private static class SnapshotReader implements UserStore.Reader {
+        private final Snapshot snapshot;
 
-        Snapshot(View view) {
-            this.view = view;
+        SnapshotReader(Snapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         @Override
         public Optional<BsonDocument> get(Namespace collection, BsonValue id) {
-            return StoredRows.get(view, collection, id);
+            return StoredRows.get(snapshot, collection, id);
         }
 
         @Override
         public List<BsonDocument> all(Namespace collection) {
-            return StoredRows.all(view, collection);
+            return StoredRows.all(snapshot, collection);
         }
     }
 
-    private static final class Changes extends Snapshot implements UserStore.Writer {
+    private static final class Changes extends SnapshotReader implements UserStore.Writer {
         private final AtomicWrite.Evaluation evaluation;
 
         Changes(AtomicWrite.Evaluation evaluation) {
-            super(evaluation.view());
+            super(evaluation.snapshot());
             this.evaluation = evaluation;
         }
 

@@ -41,7 +41,7 @@ final class ProcessAccess {
         return create(
                 process,
                 new LocalUserDirectory(
-                        new MemberUserStore(member.views(), member.atomicWrite()),
+                        new MemberUserStore(member.snapshots(), member.atomicWrite()),
                         parameters,
                         settings.ids(),
                         query -> Foundation.filter(settings, query),

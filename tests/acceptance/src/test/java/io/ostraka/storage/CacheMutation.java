@@ -7,11 +7,11 @@ public final class CacheMutation {
     private CacheMutation() {}
 
     /** Reads a record, and caches a miss under its number although another order key can have that number. */
-    public static void readAndCacheMiss(ReadView view, int ident, RecordId id) {
-        if (!view.isSealed(ident)
-                && view.cachedRecord(ident, id.number()) == null
-                && view.stored(Family.RECORDS, new RecordStore(ident).key(id)) == null) {
-            view.cache().fill(ident, id.number(), view.sequence(), null);
+    public static void readAndCacheMiss(StoreSnapshot snapshot, int ident, RecordId id) {
+        if (!snapshot.isSealed(ident)
+                && snapshot.cachedRecord(ident, id.number()) == null
+                && snapshot.stored(Family.RECORDS, new RecordStore(ident).key(id)) == null) {
+            snapshot.cache().fill(ident, id.number(), snapshot.sequence(), null);
         }
     }
 }

@@ -14,7 +14,7 @@ import io.ostraka.node.legacy.ReferencedRecords;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.Iterator;
@@ -47,7 +47,7 @@ final class Applier {
     private long lastTime;
     private long oplogBytes;
 
-    Applier(Batch batch, ReadView snapshot, StoreState stored, AppliedState before, LongSupplier undoRoom) {
+    Applier(Batch batch, StoreSnapshot snapshot, StoreState stored, AppliedState before, LongSupplier undoRoom) {
         this.batch = batch;
         this.stored = stored;
         this.before = before;

@@ -10,12 +10,12 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.StoreChecks;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -29,13 +29,13 @@ import org.jspecify.annotations.NullMarked;
 final class BatchCheck {
     private static final long MAX_RECOUNTED_BYTES = 1 << 20;
 
-    private final ReadView before;
-    private final ReadView after;
+    private final StoreSnapshot before;
+    private final StoreSnapshot after;
 
     /** The records that the batch wrote, by collection. */
     private final Map<Integer, Set<RecordId>> written = new HashMap<>();
 
-    BatchCheck(ReadView before, ReadView after) {
+    BatchCheck(StoreSnapshot before, StoreSnapshot after) {
         this.before = before;
         this.after = after;
     }
@@ -166,11 +166,11 @@ final class BatchCheck {
                 stored);
     }
 
-    private DocumentSum sum(ReadView view, int ident) {
+    private DocumentSum sum(StoreSnapshot snapshot, int ident) {
         RecordStore records = new RecordStore(ident);
         DocumentSum sum = DocumentSum.NONE;
         for (RecordId id : writtenIn(ident)) {
-            byte[] document = view.stored(Family.RECORDS, records.key(id));
+            byte[] document = snapshot.stored(Family.RECORDS, records.key(id));
             sum = document == null ? sum : sum.plus(DocumentSum.of(RawDocument.of(document)));
         }
         return sum;

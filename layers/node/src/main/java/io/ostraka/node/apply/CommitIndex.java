@@ -2,8 +2,8 @@ package io.ostraka.node.apply;
 
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Map;
 import java.util.NavigableMap;
@@ -27,7 +27,7 @@ public final class CommitIndex implements AutoCloseable {
     private boolean valid;
 
     /** Opens the segments from a commit time and step on. */
-    public CommitIndex(ReadView store, long commitTime, int step) {
+    public CommitIndex(StoreSnapshot store, long commitTime, int step) {
         segments = store.rows(Family.META, key(commitTime, step, 0), new byte[] {BY_APPLICATION});
         valid = segments.first();
     }
@@ -43,7 +43,7 @@ public final class CommitIndex implements AutoCloseable {
     }
 
     /** Whether a transaction had committed by a time, but was applied here only after it. */
-    public static boolean appliedLate(ReadView store, long time) {
+    public static boolean appliedLate(StoreSnapshot store, long time) {
         try (Rows later = store.rows(Family.META, marker(time + 1), marker(-1))) {
             for (boolean found = later.first(); found; found = later.next()) {
                 if (Long.compareUnsigned(ByteBuffer.wrap(later.value()).getLong(), time) <= 0) {
@@ -55,7 +55,7 @@ public final class CommitIndex implements AutoCloseable {
     }
 
     /** Whether the entries of the proposal at a time are listed here. */
-    public static boolean lists(ReadView store, long appliedTime) {
+    public static boolean lists(StoreSnapshot store, long appliedTime) {
         return store.get(Family.META, marker(appliedTime)) != null;
     }
 

@@ -4,8 +4,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import io.ostraka.storage.undo.UndoReader;
 import io.ostraka.storage.undo.UndoRecords;
 import java.nio.ByteBuffer;
@@ -46,7 +46,7 @@ final class History {
     private boolean diskLow;
     private long lowDiskBytes;
 
-    History(ReadView store, Clock clock) {
+    History(StoreSnapshot store, Clock clock) {
         this.clock = clock;
         buckets = load(store);
         lastWriteMillis = clock.wallMillis();
@@ -57,7 +57,7 @@ final class History {
         }
     }
 
-    private static List<Bucket> load(ReadView store) {
+    private static List<Bucket> load(StoreSnapshot store) {
         ByteBuffer in = ByteBuffer.wrap(Objects.requireNonNullElse(store.get(Family.META, BUCKETS_KEY), new byte[0]));
         List<Bucket> all = new ArrayList<>();
         while (in.hasRemaining()) {
@@ -67,7 +67,7 @@ final class History {
     }
 
     /** Opens the undo records of a snapshot's writes after an earlier time, unless some have expired. */
-    static Optional<UndoReader> since(ReadView store, long time) {
+    static Optional<UndoReader> since(StoreSnapshot store, long time) {
         List<Long> needed = new ArrayList<>();
         for (Bucket bucket : load(store).reversed()) {
             needed.addFirst(bucket.id());
@@ -79,7 +79,7 @@ final class History {
     }
 
     /** Returns the earliest time that a snapshot at {@code now} can be read at. */
-    static long start(ReadView store, long now) {
+    static long start(StoreSnapshot store, long now) {
         return load(store).stream().mapToLong(Bucket::id).findFirst().orElse(now);
     }
 

@@ -8,9 +8,9 @@ import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.List;
@@ -27,8 +27,8 @@ public final class MetaRows {
 
     private MetaRows() {}
 
-    static boolean keepsHistory(ReadView view) {
-        byte[] stored = view.get(Family.META, POSITION);
+    static boolean keepsHistory(StoreSnapshot snapshot) {
+        byte[] stored = snapshot.get(Family.META, POSITION);
         return stored == null || stored.length > 45;
     }
 
@@ -69,8 +69,8 @@ public final class MetaRows {
         return POSITION;
     }
 
-    static Optional<Position> position(ReadView view) {
-        return Optional.ofNullable(view.get(Family.META, POSITION)).map(Position::decode);
+    static Optional<Position> position(StoreSnapshot snapshot) {
+        return Optional.ofNullable(snapshot.get(Family.META, POSITION)).map(Position::decode);
     }
 
     static byte[] oplogFromKey() {
@@ -78,8 +78,8 @@ public final class MetaRows {
     }
 
     /** The cluster time below which rows of the oplog have been cut away; 0 while none has. */
-    public static long oplogFrom(ReadView view) {
-        byte[] stored = view.get(Family.META, oplogFromKey());
+    public static long oplogFrom(StoreSnapshot snapshot) {
+        byte[] stored = snapshot.get(Family.META, oplogFromKey());
         return stored == null ? 0 : ByteBuffer.wrap(stored).getLong();
     }
 
@@ -106,9 +106,9 @@ public final class MetaRows {
         return key;
     }
 
-    static Catalog catalog(ReadView view, int highestIdent) {
+    static Catalog catalog(StoreSnapshot snapshot, int highestIdent) {
         List<CollectionEntry> entries = new ArrayList<>();
-        try (Rows rows = view.rows(Family.META, new byte[] {'c'}, new byte[] {'d'})) {
+        try (Rows rows = snapshot.rows(Family.META, new byte[] {'c'}, new byte[] {'d'})) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 entries.add(CollectionEntry.of(RawDocument.of(rows.value()).toBson()));
             }
@@ -117,31 +117,31 @@ public final class MetaRows {
     }
 
     /** A collection's counters at a view's moment. */
-    public static Totals totals(ReadView view, int ident) {
-        byte[] value = view.get(Family.META, totalsKey(ident));
+    public static Totals totals(StoreSnapshot snapshot, int ident) {
+        byte[] value = snapshot.get(Family.META, totalsKey(ident));
         return value == null ? Totals.ZERO : Totals.decode(value);
     }
 
     /** Returns the highest record number that a collection has had. */
-    public static long highestNumber(ReadView view, int ident) {
-        byte[] value = view.get(Family.META, totalsKey(ident));
+    public static long highestNumber(StoreSnapshot snapshot, int ident) {
+        byte[] value = snapshot.get(Family.META, totalsKey(ident));
         return value == null
                 ? 0
                 : Totals.lastRecord(value)
                         .orElseGet(() -> new RecordStore(ident)
-                                .last(view)
+                                .last(snapshot)
                                 .map(RecordId::number)
                                 .orElse(0L));
     }
 
     /** Returns the bytes of a collection's deleted documents that this member has not compacted. */
-    public static long deletedBytes(ReadView view, int ident) {
-        byte[] value = view.get(Family.META, totalsKey(ident));
+    public static long deletedBytes(StoreSnapshot snapshot, int ident) {
+        byte[] value = snapshot.get(Family.META, totalsKey(ident));
         return value == null ? 0 : Totals.deletedBytes(value);
     }
 
-    static void subtractDeletedBytes(ReadView view, Batch batch, int ident, long bytes) {
-        byte[] value = view.get(Family.META, totalsKey(ident));
+    static void subtractDeletedBytes(StoreSnapshot snapshot, Batch batch, int ident, long bytes) {
+        byte[] value = snapshot.get(Family.META, totalsKey(ident));
         if (value != null && Totals.deletedBytes(value) > 0) {
             long remaining = Math.max(0, Totals.deletedBytes(value) - bytes);
             batch.put(

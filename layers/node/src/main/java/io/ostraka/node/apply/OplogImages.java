@@ -7,9 +7,9 @@ import io.ostraka.node.change.PostImage;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Objects;
@@ -52,10 +52,10 @@ public final class OplogImages {
     }
 
     private final Batch batch;
-    private final ReadView store;
+    private final StoreSnapshot store;
     private long addedBytes;
 
-    OplogImages(Batch batch, ReadView store) {
+    OplogImages(Batch batch, StoreSnapshot store) {
         this.batch = batch;
         this.store = store;
     }
@@ -137,7 +137,7 @@ public final class OplogImages {
     }
 
     /** Whether a later entry is known to update the same large document. It reads neither the document nor the oplog. */
-    public static boolean isSuperseded(ReadView store, int collection, OplogRow entry) {
+    public static boolean isSuperseded(StoreSnapshot store, int collection, OplogRow entry) {
         if (!(entry.postImage().orElse(null) instanceof PostImage.Delta)) {
             return false;
         }
@@ -147,7 +147,7 @@ public final class OplogImages {
         return usage != null && Usage.decode(usage).lastUse() > entry.time();
     }
 
-    public static byte[] read(ReadView store, byte[] id) {
+    public static byte[] read(StoreSnapshot store, byte[] id) {
         return Objects.requireNonNull(store.stored(Family.OPLOG, key(IMAGE, id)), "the base image");
     }
 
@@ -157,7 +157,7 @@ public final class OplogImages {
         private boolean found;
         private long bytes;
 
-        public Released(ReadView store) {
+        public Released(StoreSnapshot store) {
             rows = store.rows(Family.OPLOG, lastUseKey(0), key(IMAGE));
             found = rows.first();
         }

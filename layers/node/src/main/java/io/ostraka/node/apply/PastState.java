@@ -11,9 +11,9 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordNumbers;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StoreSnapshot;
 import io.ostraka.storage.undo.UndoReader;
 import java.util.List;
 import java.util.Objects;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** A member's data and catalog at a past cluster time, derived from a later snapshot and its undo records. */
 @NullMarked
-public record PastState(ReadView store, AppliedState state) {
+public record PastState(StoreSnapshot store, AppliedState state) {
     /** Session and two-phase commit records change with most writes, and are read only as they are now. */
     private static final Set<String> UNVERSIONED = Set.of(
             "transactions",
@@ -48,7 +48,7 @@ public record PastState(ReadView store, AppliedState state) {
      * Returns the state at a time before {@code now}, unless its history has expired. It lives as long as the snapshot.
      * The caller closes {@code memory} with it.
      */
-    public static Optional<PastState> of(ReadView snapshot, AppliedState now, long time, MemoryAccount memory) {
+    public static Optional<PastState> of(StoreSnapshot snapshot, AppliedState now, long time, MemoryAccount memory) {
         return History.since(snapshot, time).map(undo -> {
             Catalog catalog = catalog(undo, now.catalog(), memory);
             List<PreparedTransaction> prepared = now.prepared().stream()
@@ -66,14 +66,14 @@ public record PastState(ReadView store, AppliedState state) {
     }
 
     /** Whether a record of an earlier time may have been written since. */
-    public static boolean hasChanged(ReadView snapshot, long time, int collection, RecordId id) {
+    public static boolean hasChanged(StoreSnapshot snapshot, long time, int collection, RecordId id) {
         return History.since(snapshot, time)
                 .map(undo -> undo.changed(Family.RECORDS, new RecordStore(collection).key(id)))
                 .orElse(true);
     }
 
     /** Returns the earliest time that a snapshot at {@code now} can be read at. */
-    public static long earliestTime(ReadView snapshot, long now) {
+    public static long earliestTime(StoreSnapshot snapshot, long now) {
         return History.start(snapshot, now);
     }
 

@@ -7,9 +7,9 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.Catalog;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -72,7 +72,7 @@ public record PreparedTransaction(
         return changes.isNumber() ? (long) changes.int32() * PART_BYTES : stored.size();
     }
 
-    static List<PreparedTransaction> load(ReadView store, Catalog catalog) {
+    static List<PreparedTransaction> load(StoreSnapshot store, Catalog catalog) {
         List<PreparedTransaction> all = new ArrayList<>();
         catalog.find(COLLECTION).ifPresent(collection -> {
             try (Rows rows = new RecordStore(collection.ident()).rows(store)) {

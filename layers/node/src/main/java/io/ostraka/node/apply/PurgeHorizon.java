@@ -5,7 +5,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 final class PurgeHorizon {
     private PurgeHorizon() {}
 
-    static void raise(Batch batch, ReadView store, int collection, long time) {
+    static void raise(Batch batch, StoreSnapshot store, int collection, long time) {
         byte[] key = MetaRows.purgeHorizonKey(collection);
         byte[] stored = batch.get(store, Family.META, key);
         if (stored == null || Long.compareUnsigned(Keys.getLong(stored, 0), time) < 0) {
@@ -26,7 +26,7 @@ final class PurgeHorizon {
     }
 
     /** Throws SnapshotTooOld if a snapshot may lack documents that the shard owned at an earlier time. */
-    static void check(ReadView store, CollectionEntry collection, long time) {
+    static void check(StoreSnapshot store, CollectionEntry collection, long time) {
         byte[] stored = store.get(Family.META, MetaRows.purgeHorizonKey(collection.ident()));
         if (stored != null && Long.compareUnsigned(time, Keys.getLong(stored, 0)) < 0) {
             throw ErrorCode.SNAPSHOT_TOO_OLD.because(

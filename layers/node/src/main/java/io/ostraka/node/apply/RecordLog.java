@@ -3,8 +3,8 @@ package io.ostraka.node.apply;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
@@ -34,19 +34,19 @@ public record RecordLog(int collection) {
     private static final int PREFIX_BYTES = 1 + Integer.BYTES;
 
     /** Returns the end of the log, if the collection has one. */
-    public Optional<Position> head(ReadView store) {
+    public Optional<Position> head(StoreSnapshot store) {
         return Optional.ofNullable(store.get(Family.META, headKey()))
                 .map(stored -> new Position(Keys.getLong(stored, 0), Keys.getLong(stored, Long.BYTES)));
     }
 
     /** Whether the log has every entry after a position. */
-    public boolean continues(ReadView store, Position position) {
+    public boolean continues(StoreSnapshot store, Position position) {
         byte[] entry = store.get(Family.META, key(position.count()));
         return entry != null && Keys.getLong(entry, 0) == position.time();
     }
 
     /** Returns the next entries, until they have {@code enough} numbers. */
-    public List<Written> after(ReadView store, Position position, int enough) {
+    public List<Written> after(StoreSnapshot store, Position position, int enough) {
         List<Written> entries = new ArrayList<>();
         try (Rows rows = store.rows(Family.META, key(position.count() + 1), key(Long.MAX_VALUE))) {
             long count = position.count();
@@ -62,7 +62,7 @@ public record RecordLog(int collection) {
     }
 
     /** Adds an entry. Only the one that starts a log may be empty. */
-    void append(Batch batch, ReadView store, long time, long[] numbers) {
+    void append(Batch batch, StoreSnapshot store, long time, long[] numbers) {
         byte[] head = batch.get(store, Family.META, headKey());
         long count = (head == null ? 0 : Keys.getLong(head, 0)) + numbers.length;
         ByteBuffer entry = ByteBuffer.allocate((1 + numbers.length) * Long.BYTES);
@@ -75,7 +75,7 @@ public record RecordLog(int collection) {
     }
 
     /** Deletes the entries before the one that ends at a position. */
-    void truncate(Batch batch, ReadView store, Position position) {
+    void truncate(Batch batch, StoreSnapshot store, Position position) {
         if (position.count() > 0 && continues(store, position)) {
             batch.deleteRange(Family.META, key(0), key(position.count()));
         }

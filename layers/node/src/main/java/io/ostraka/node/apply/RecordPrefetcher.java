@@ -5,8 +5,8 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -54,9 +54,9 @@ final class RecordPrefetcher {
     }
 
     private void read(List<byte[]> keys, AtomicInteger next) {
-        try (ReadView view = engine.read()) {
+        try (StoreSnapshot snapshot = engine.read()) {
             for (int at = next.getAndIncrement(); at < keys.size(); at = next.getAndIncrement()) {
-                var _ = view.get(Family.RECORDS, keys.get(at));
+                var _ = snapshot.get(Family.RECORDS, keys.get(at));
             }
         }
     }
@@ -85,8 +85,8 @@ final class RecordPrefetcher {
 
     /** A record with a higher number is an insert. */
     private long lastRecord(int collection) {
-        try (ReadView view = engine.read()) {
-            byte[] totals = view.get(Family.META, MetaRows.totalsKey(collection));
+        try (StoreSnapshot snapshot = engine.read()) {
+            byte[] totals = snapshot.get(Family.META, MetaRows.totalsKey(collection));
             return totals == null ? 0 : Totals.lastRecord(totals).orElse(Long.MAX_VALUE);
         }
     }

@@ -4,8 +4,8 @@ import io.ostraka.node.change.Change;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
@@ -40,9 +40,9 @@ public final class RedoLog {
     private RedoLog() {}
 
     /** Returns the log's state in a snapshot. */
-    public static RedoLog load(ReadView view) {
+    public static RedoLog load(StoreSnapshot snapshot) {
         RedoLog log = new RedoLog();
-        byte[] stored = view.get(Family.META, STATE_KEY);
+        byte[] stored = snapshot.get(Family.META, STATE_KEY);
         if (stored != null) {
             ByteBuffer in = ByteBuffer.wrap(stored);
             log.start = in.getLong();
@@ -65,9 +65,9 @@ public final class RedoLog {
     }
 
     /** Returns up to 2 MB of the log, or nothing unless a stored piece starts at {@code from}. */
-    public static byte[] read(ReadView view, long from, long to) {
+    public static byte[] read(StoreSnapshot snapshot, long from, long to) {
         ByteArrayOutputStream out = new ByteArrayOutputStream();
-        try (Rows rows = view.rows(Family.META, key(from), key(Math.max(from, to)))) {
+        try (Rows rows = snapshot.rows(Family.META, key(from), key(Math.max(from, to)))) {
             for (boolean valid = rows.first() && Arrays.equals(rows.key(), key(from));
                     valid && out.size() < PIECE_BYTES;
                     valid = rows.next()) {

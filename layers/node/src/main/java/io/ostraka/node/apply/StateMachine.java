@@ -14,8 +14,8 @@ import io.ostraka.storage.Batch;
 import io.ostraka.storage.CheckpointReader;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.StorageFailure;
+import io.ostraka.storage.StoreSnapshot;
 import io.ostraka.storage.files.TableFiles;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -100,7 +100,7 @@ public final class StateMachine implements ReplicatedState {
     }
 
     private static Optional<AppliedState> loadState(Engine engine) {
-        try (ReadView view = engine.read()) {
+        try (StoreSnapshot view = engine.read()) {
             return MetaRows.position(view).map(at -> {
                 Catalog catalog = MetaRows.catalog(view, at.highestIdent());
                 return new AppliedState(at.position(), at.time(), catalog, PreparedTransaction.load(view, catalog));
@@ -109,7 +109,7 @@ public final class StateMachine implements ReplicatedState {
     }
 
     private Applier.StoreState loadStoreState() {
-        try (ReadView view = engine.read();
+        try (StoreSnapshot view = engine.read();
                 Batch batch = engine.batch()) {
             History history = new History(view, clock.source());
             if (!MetaRows.keepsHistory(view)) {
@@ -153,7 +153,7 @@ public final class StateMachine implements ReplicatedState {
     public List<Long> apply(List<LogEntry> entries) {
         writing.lock();
         try (Batch batch = engine.batch();
-                ReadView snapshot = engine.read()) {
+                StoreSnapshot snapshot = engine.read()) {
             List<LogEntry> effective = failed.filter(entries);
             log.begin(effective);
             Applier applier = new Applier(batch, snapshot, stored, state(), engine.files()::undoRoomBytes);
@@ -166,7 +166,7 @@ public final class StateMachine implements ReplicatedState {
             publish(log.commit(batch));
             applier.prepared().publish();
             if (CheckedMode.ENABLED) {
-                try (ReadView written = engine.read()) {
+                try (StoreSnapshot written = engine.read()) {
                     new BatchCheck(snapshot, written).run(applier.proposals(), after, stored.counters());
                 }
             }
@@ -195,7 +195,7 @@ public final class StateMachine implements ReplicatedState {
     }
 
     /** Returns a snapshot's state, or empty if later batches have replaced it. */
-    public Optional<AppliedState> stateOf(ReadView view) {
+    public Optional<AppliedState> stateOf(StoreSnapshot view) {
         Published published = current;
         if (view.sequence() == published.sequence()) {
             return Optional.of(published.state());
@@ -245,7 +245,7 @@ public final class StateMachine implements ReplicatedState {
     /** Lowers {@link MetaRows#deletedBytes} after a compaction. */
     public void recordCompaction(int collection, long deletedBytes) {
         writeDerived(batch -> {
-            try (ReadView view = engine.read()) {
+            try (StoreSnapshot view = engine.read()) {
                 MetaRows.subtractDeletedBytes(view, batch, collection, deletedBytes);
                 stored.counters().remove(collection);
             }
@@ -255,7 +255,7 @@ public final class StateMachine implements ReplicatedState {
     /** Deletes the entries that this member's search indexes no longer need. */
     public void truncate(RecordLog records, RecordLog.Position position) {
         writeDerived(batch -> {
-            try (ReadView view = engine.read()) {
+            try (StoreSnapshot view = engine.read()) {
                 records.truncate(batch, view, position);
             }
         });

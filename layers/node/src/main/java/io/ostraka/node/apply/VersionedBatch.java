@@ -11,10 +11,10 @@ import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Layer;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.RecordTable;
 import io.ostraka.storage.Seal;
+import io.ostraka.storage.StoreSnapshot;
 import io.ostraka.storage.StoredKey;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -44,7 +44,7 @@ final class VersionedBatch {
     }
 
     private final Batch batch;
-    private final ReadView store;
+    private final StoreSnapshot store;
     private final UndoWriter undo;
     private final Map<Integer, Counters> counters;
     private final Set<Integer> counted = new HashSet<>();
@@ -65,7 +65,8 @@ final class VersionedBatch {
     private long commitTime;
 
     /** Starts a batch on top of {@code store}. It updates {@code counters}, which caches the stored ones. */
-    VersionedBatch(Batch batch, ReadView store, UndoWriter undo, Catalog catalog, Map<Integer, Counters> counters) {
+    VersionedBatch(
+            Batch batch, StoreSnapshot store, UndoWriter undo, Catalog catalog, Map<Integer, Counters> counters) {
         this.batch = batch;
         this.store = store;
         this.undo = undo;

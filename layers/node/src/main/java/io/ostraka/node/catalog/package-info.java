@@ -5,7 +5,7 @@
  * by name and by ident, each with its {@link io.ostraka.node.catalog.IndexEntry}s and, on a shard, what the shard owns
  * of it. A {@link io.ostraka.node.catalog.CatalogChange} makes the next Catalog.
  *
- * <p><b>Always.</b> All of it is immutable; a View carries the Catalog of its moment. Changes are small and merge: two
+ * <p><b>Always.</b> All of it is immutable; a snapshot carries the Catalog of its moment. Changes are small and merge: two
  * that concern different things of one collection may be evaluated side by side. A committed ident is never
  * reused. An uncommitted one, as from an aborted transaction, can be reused in a later term, so caches must not rely on it alone.
  *

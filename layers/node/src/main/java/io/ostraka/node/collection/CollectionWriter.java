@@ -23,8 +23,8 @@ import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.CappedEviction;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
@@ -65,14 +65,14 @@ public final class CollectionWriter {
     public static final String STATE_BEFORE = "stateBeforeChange";
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final WriteChecks checks;
     private final Ids ids;
     private final Clock clock;
 
-    public CollectionWriter(WriteUnits units, Views views, WriteChecks checks, Ids ids, Clock clock) {
+    public CollectionWriter(WriteUnits units, Snapshots snapshots, WriteChecks checks, Ids ids, Clock clock) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.checks = checks;
         this.ids = ids;
         this.clock = clock;
@@ -80,7 +80,7 @@ public final class CollectionWriter {
 
     /** Returns a writer whose changes produce no change events. */
     public CollectionWriter fromMigrate() {
-        return new CollectionWriter(units.fromMigrate(), views, checks, ids, clock);
+        return new CollectionWriter(units.fromMigrate(), snapshots, checks, ids, clock);
     }
 
     /**
@@ -122,7 +122,7 @@ public final class CollectionWriter {
                 checkExisting.accept(existing.get());
                 return false;
             }
-            definition.uuid().flatMap(views.catalog()::find).ifPresent(other -> {
+            definition.uuid().flatMap(snapshots.catalog()::find).ifPresent(other -> {
                 // The collection was renamed after its UUID was read, and UUIDs must stay unique.
                 throw COLLECTION_UUID_MISMATCH.because(
                         "Collection UUID does not match that specified: it belongs to %s", other.namespace());
@@ -146,13 +146,13 @@ public final class CollectionWriter {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(
                         primary.nextIdent(index),
-                        StoredFormat.assignKeyRules(views, entry, index),
+                        StoredFormat.assignKeyRules(snapshots, entry, index),
                         IndexEntry.State.READY,
                         0));
             }
         }
 
-        DefinitionLimit.check(views.catalog(), RawDocument.of(definition.options()));
+        DefinitionLimit.check(snapshots.catalog(), RawDocument.of(definition.options()));
         changes.catalog(new CatalogChange.Create(entry));
         BsonDocument command = new BsonDocument("create", new BsonString(namespace.collection()));
         command.putAll(SearchIndexSpec.replaceIn(definition.options(), List.of()));
@@ -263,7 +263,7 @@ public final class CollectionWriter {
             String database, boolean withEvent, BooleanSupplier condition, Operation operation) {
         // Order matters: a creator holds its lock until the collection is in the catalog.
         Set<Namespace> names = locked(database);
-        views.catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
+        snapshots.catalog().ofDatabase(database).forEach(entry -> names.add(entry.namespace()));
         try (WriteUnit unit = units.begin()) {
             unit.locks().collections(List.of(), names, operation);
             if (!condition.getAsBoolean()) {
@@ -291,7 +291,7 @@ public final class CollectionWriter {
     public void awaitCreations(String database, Operation operation) {
         LockTables locks = units.primary().locks();
         for (Namespace name : locked(database)) {
-            if (views.catalog().find(name).filter(entry -> !entry.isView()).isPresent()) {
+            if (snapshots.catalog().find(name).filter(entry -> !entry.isView()).isPresent()) {
                 continue; // That operation creates no collection.
             }
             locks.begin().collection(name, true, operation).close();
@@ -323,14 +323,14 @@ public final class CollectionWriter {
         try (WriteUnit unit = units.begin()) {
             unit.locks().collections(List.of(), List.of(from, to), operation);
             ChangeList changes = unit.changes();
-            Optional<CollectionEntry> found = views.catalog().find(from);
+            Optional<CollectionEntry> found = snapshots.catalog().find(from);
             checks.checkDdl(operation, from, found);
             CollectionEntry source = found.orElseThrow(() -> OutCollection.isOne(from)
                     ? OutCollection.dropped(from)
                     : NAMESPACE_NOT_FOUND.because("Source collection %s does not exist", from));
             source.checkIsCollection();
             source.checkNoIndexBuild("rename");
-            Optional<CollectionEntry> target = views.catalog().find(to);
+            Optional<CollectionEntry> target = snapshots.catalog().find(to);
             // A coordinator has already committed the rename, so it replaces any target.
             boolean committed = ReservedCollections.isInternal(operation);
             if (!committed) {
@@ -446,7 +446,7 @@ public final class CollectionWriter {
             BsonDocument options = modification.options().apply(entry);
             if (!options.equals(entry.options())) {
                 DefinitionLimit.checkReplacement(
-                        views.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+                        snapshots.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
                 changes.catalog(new CatalogChange.SetOptions(entry.ident(), options));
             }
             modification.index().ifPresent(change -> {
@@ -515,7 +515,7 @@ public final class CollectionWriter {
      * the other is a view, sharded or capped.
      */
     public void createLike(Namespace fresh, Namespace like, Operation operation) {
-        Optional<CollectionEntry> model = views.catalog().find(like);
+        Optional<CollectionEntry> model = snapshots.catalog().find(like);
         model.ifPresent(entry -> {
             entry.checkIsCollection();
             if (entry.ownership().isPresent()) {
@@ -595,11 +595,11 @@ public final class CollectionWriter {
      * wait for open transactions, and block all other writers meanwhile.
      */
     public boolean alreadySatisfies(Namespace namespace, Predicate<CollectionEntry> condition, Operation operation) {
-        if (views.catalog().find(namespace).isEmpty()) {
+        if (snapshots.catalog().find(namespace).isEmpty()) {
             return false;
         }
         try (LockSet _ = units.primary().locks().begin().collection(namespace, false, operation)) {
-            Optional<CollectionEntry> existing = views.catalog().find(namespace);
+            Optional<CollectionEntry> existing = snapshots.catalog().find(namespace);
             checks.checkDdl(operation, namespace, existing, ReservedCollections.Access.MAINTAIN);
             return existing.filter(condition).isPresent();
         }

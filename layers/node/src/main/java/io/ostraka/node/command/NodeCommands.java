@@ -100,20 +100,20 @@ public final class NodeCommands {
     public static List<Command<?>> of(Parts parts) {
         Member member = parts.member();
         RawDocument start = StartupLog.of(parts.process(), member.settings().clock());
-        member.views().show(new FixedCollection("startup_log", 2, new BsonDocument(), () -> List.of(start)));
+        member.snapshots().show(new FixedCollection("startup_log", 2, new BsonDocument(), () -> List.of(start)));
         LocalCommands local = new LocalCommands(member, of -> documents(parts.on(of)));
         List<Command<?>> all = new ArrayList<>();
         // A direct snapshot read uses the member's current time.
         SnapshotReads.Times now = operation -> {
             snapshots(member).awaitConcern(operation);
-            return new BsonTimestamp(member.views().time());
+            return new BsonTimestamp(member.snapshots().time());
         };
         for (Command<?> each : SnapshotReads.wrap(documents(parts), now)) {
             all.add(new LocalDatabaseSwitch(
                     StateGate.of(each, member.set()),
                     each,
                     local,
-                    namespace -> member.views().shown().containsKey(namespace)));
+                    namespace -> member.snapshots().shown().containsKey(namespace)));
         }
         new TransactionCommands(member.transactionEnds())
                 .all()
@@ -122,7 +122,9 @@ public final class NodeCommands {
         all.addAll(new ReplicaSetCommands(
                         snapshots(member),
                         new ReplicaSetStatus(
-                                member.views(), member.set(), member.settings().clock()),
+                                member.snapshots(),
+                                member.set(),
+                                member.settings().clock()),
                         member.atomicWrite(),
                         member.set(),
                         member.oplogBounds(),
@@ -137,9 +139,13 @@ public final class NodeCommands {
                         }),
                 member.set()));
         all.addAll(new FsyncCommands(member.engine(), member.fsyncLock()).all());
-        all.addAll(new MaintenanceCommands(member.views(), member.compactor(), member.writeUnits()).all());
+        all.addAll(new MaintenanceCommands(member.snapshots(), member.compactor(), member.writeUnits()).all());
         new BackupCommands(
-                        member.writeUnits(), member.views(), member.settings().guard(), member.set(), member.backups())
+                        member.writeUnits(),
+                        member.snapshots(),
+                        member.settings().guard(),
+                        member.set(),
+                        member.backups())
                 .all()
                 .forEach(each -> all.add(StateGate.of(each, member.set())));
         StoredConcerns concerns = member.concerns();
@@ -170,14 +176,14 @@ public final class NodeCommands {
                 member::context,
                 member.settings().ids());
         CollectionStats stats = new CollectionStats(
-                member.views(),
+                member.snapshots(),
                 member.engine(),
                 member.settings().address(),
                 member.settings().clock());
         QueryExplainer explaining = new QueryExplainer(
                 reading, member.settings().address(), member.settings().clock(), parts.process());
         InsertCommand insert =
-                new InsertCommand(member.views(), member.settings().guard(), member::inserter, member.sessions());
+                new InsertCommand(member.snapshots(), member.settings().guard(), member::inserter, member.sessions());
         UpdateCommand update = new UpdateCommand(
                 reading,
                 updates,
@@ -195,13 +201,13 @@ public final class NodeCommands {
                 member.transactions(),
                 member::context);
         CreateCommand create = new CreateCommand(
-                member.views(),
+                member.snapshots(),
                 member.settings().guard(),
                 member.collections(),
                 member.profiles(),
                 member.transactionWriters());
         PipelineOutput output = new PipelineOutput(
-                member.views(),
+                member.snapshots(),
                 member.collections(),
                 member::context,
                 member.settings().ids(),
@@ -209,13 +215,13 @@ public final class NodeCommands {
                 insert,
                 update);
         AggregateCommand aggregate = new AggregateCommand(
-                reading, member.views(), member::context, parts.cursors(), stages(parts), explaining, output);
+                reading, member.snapshots(), member::context, parts.cursors(), stages(parts), explaining, output);
         List<Command<?>> all = new ArrayList<>(
-                new PlanCacheCommands(member.views(), member.settings().address()).all());
+                new PlanCacheCommands(member.snapshots(), member.settings().address()).all());
         all.addAll(searchIndexes(member).all());
         all.addAll(new GlobalIndexCommands(
                         member.writeUnits(),
-                        member.views(),
+                        member.snapshots(),
                         member.settings().guard(),
                         member.atomicWrite(),
                         member.transactionWriters(),
@@ -225,7 +231,8 @@ public final class NodeCommands {
                 aggregate,
                 new BulkWriteCommand(insert, update, delete, parts.cursors()),
                 new CloneCollectionAsCappedCommand(reading, member.collections(), member::inserter),
-                new CollModCommand(reading, member.views(), member.settings().guard(), member.collections()),
+                new CollModCommand(
+                        reading, member.snapshots(), member.settings().guard(), member.collections()),
                 new CompactCommand(
                         reading,
                         member.compactor(),
@@ -234,7 +241,7 @@ public final class NodeCommands {
                                 .runThoroughly(member.background()),
                         () -> member.set().group().leadership().isPresent()),
                 new DbHashCommand(
-                        member.views(),
+                        member.snapshots(),
                         member.settings().address(),
                         member.settings().clock()),
                 new CollStatsCommand(reading, stats),
@@ -242,51 +249,51 @@ public final class NodeCommands {
                 new CountCommand(reading, aggregate),
                 create,
                 new CreateIndexesCommand(
-                        member.views(),
+                        member.snapshots(),
                         member.settings().guard(),
                         member.indexes(),
                         member.transactionWriters(),
                         member.set().format()),
                 new DataSizeCommand(reading, member.settings().clock()),
-                new DbStatsCommand(stats, member.views(), member::disk),
+                new DbStatsCommand(stats, member.snapshots(), member::disk),
                 delete,
                 new DistinctCommand(reading, aggregate),
-                new DropCommand(member.views(), member.settings().guard(), member.collections(), member.profiles()),
+                new DropCommand(member.snapshots(), member.settings().guard(), member.collections(), member.profiles()),
                 new DropDatabaseCommand(member.collections(), member.profiles()),
-                new DropIndexesCommand(member.views(), member.settings().guard(), member.indexes()),
+                new DropIndexesCommand(member.snapshots(), member.settings().guard(), member.indexes()),
                 new ExplainCommand(explaining, aggregate, updates),
                 new FileMd5Command(aggregate),
                 new FindAndModifyCommand(
                         reading, updates, member.settings().guard(), member.sessions(), member::context),
-                new FindCommand(reading, member.views(), member::context, parts.cursors(), aggregate),
+                new FindCommand(reading, member.snapshots(), member::context, parts.cursors(), aggregate),
                 insert,
-                new ListCollectionsCommand(reading, member.views(), parts.cursors()),
+                new ListCollectionsCommand(reading, member.snapshots(), parts.cursors()),
                 new ListDatabasesCommand(
                         reading,
                         () -> member.hasLocal()
-                                ? List.of(member.views(), member.local().views())
-                                : List.of(member.views())),
+                                ? List.of(member.snapshots(), member.local().snapshots())
+                                : List.of(member.snapshots())),
                 new ListIndexesCommand(reading, parts.cursors()),
-                new ReIndexCommand(member.views(), member.indexes(), member.set()),
+                new ReIndexCommand(member.snapshots(), member.indexes(), member.set()),
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
                 new SplitVectorCommand(reading),
                 update,
                 new ValidateCommand(reading, member.writeUnits().indexer(), member::context, member.background()),
-                new ValidateMetadataCommand(member.views())));
-        all.add(new ApplyOpsCommand(member.views(), create, List.copyOf(all)));
+                new ValidateMetadataCommand(member.snapshots())));
+        all.add(new ApplyOpsCommand(member.snapshots(), create, List.copyOf(all)));
         return all;
     }
 
     private static SearchIndexCommands searchIndexes(Member member) {
         return new SearchIndexCommands(
-                member.writeUnits()::format, member.views(), member.writeChecks(), member.collections());
+                member.writeUnits()::format, member.snapshots(), member.writeChecks(), member.collections());
     }
 
     private static Map<String, SourceStage> stages(Parts parts) {
         Map<String, SourceStage> stages = new HashMap<>(parts.stages());
         Member member = parts.member();
         IndexStats indexes = new IndexStats(
-                member.views(),
+                member.snapshots(),
                 member.set(),
                 member.settings().address(),
                 member.settings().clock());
@@ -295,10 +302,10 @@ public final class NodeCommands {
                 "$listSearchIndexes",
                 (opened, _, options, _) -> searchIndexes(member).list(opened, options));
         PlanCacheCommands plans =
-                new PlanCacheCommands(member.views(), member.settings().address());
+                new PlanCacheCommands(member.snapshots(), member.settings().address());
         stages.put("$planCacheStats", (opened, _, options, _) -> plans.stage(opened, options));
         CollectionStats stats = new CollectionStats(
-                member.views(),
+                member.snapshots(),
                 member.engine(),
                 member.settings().address(),
                 member.settings().clock());
@@ -312,7 +319,7 @@ public final class NodeCommands {
         stages.put("$currentOp", (_, _, options, _) -> {
             List<RawDocument> rows = new ArrayList<>();
             if (CurrentOperations.flag(options, "idleSessions")) {
-                rows.addAll(parts.member().transactions().sessions(parts.member()::view));
+                rows.addAll(parts.member().transactions().sessions(parts.member()::snapshot));
             }
             rows.addAll(parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
             return rows;
@@ -322,7 +329,7 @@ public final class NodeCommands {
 
     public static SnapshotOpener snapshots(Member member) {
         return new SnapshotOpener(new SnapshotOpener.Parts(
-                member.views(),
+                member.snapshots(),
                 member.settings().guard(),
                 member.writeUnits(),
                 member.atomicWrite(),
@@ -337,7 +344,7 @@ public final class NodeCommands {
     /** Decorates the commands that are allowed in transactions. */
     public static List<Command<?>> transactional(Member member, List<Command<?>> commands) {
         return Transactional.wrap(
-                new Transactional.Parts(member.views(), member.transactions(), member.set(), snapshots(member)),
+                new Transactional.Parts(member.snapshots(), member.transactions(), member.set(), snapshots(member)),
                 commands);
     }
 }

@@ -12,7 +12,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.ChangeOverlay;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
@@ -164,11 +164,11 @@ final class EditBatch {
             lock(
                     collection,
                     evaluated.stream().flatMap(each -> each.steps().stream()).toList());
-            View view = unit.snapshot(); // Includes writes that held these locks earlier.
+            Snapshot snapshot = unit.snapshot(); // Includes writes that held these locks earlier.
             Set<RecordId> validated = new HashSet<>();
-            try (UniqueCheck unique = UniqueCheck.of(view, collection)) {
+            try (UniqueCheck unique = UniqueCheck.of(snapshot, collection)) {
                 for (Evaluated statement : evaluated) {
-                    if (!isValid(view, collection, statement, validated)) {
+                    if (!isValid(snapshot, collection, statement, validated)) {
                         break;
                     }
                     write(unique, outcomes.size(), statement);
@@ -189,7 +189,7 @@ final class EditBatch {
     }
 
     private List<Evaluated> speculate(CollectionEntry collection, List<Editor.One> statements) {
-        View stored = unit.snapshot();
+        Snapshot stored = unit.snapshot();
         Optional<CollectionEntry> seen = stored.find(namespace);
         checks.checkWrite(operation, namespace, seen);
         List<Evaluated> evaluated = new ArrayList<>();
@@ -203,14 +203,15 @@ final class EditBatch {
         }
         seen.get().checkIsCollection();
         Overlay overlay = new Overlay();
-        View view = stored.under(overlay, stored.catalog());
+        Snapshot snapshot = stored.under(overlay, stored.catalog());
         long start = operation.deadline().clock().nanos();
         long bytes = 0;
         try {
             for (Editor.One statement : statements) {
-                CollectionEntry current = view.catalog().get(namespace);
-                List<Step> steps =
-                        statement.multi() ? steps(view, current, statement) : List.of(step(view, current, statement));
+                CollectionEntry current = snapshot.catalog().get(namespace);
+                List<Step> steps = statement.multi()
+                        ? steps(snapshot, current, statement)
+                        : List.of(step(snapshot, current, statement));
                 if (steps == null
                         || steps.stream().anyMatch(step -> step.relocates(current))
                         || (current.capped().isPresent() && steps.stream().anyMatch(Step::inserts))) {
@@ -220,8 +221,8 @@ final class EditBatch {
                 for (Step step : steps) {
                     long written = 0;
                     if (step.writes()) {
-                        ChangeList own = rows(view.catalog().get(namespace), step);
-                        view = view.with(ChangeOverlay.apply(own.soFar(), overlay, view.catalog()));
+                        ChangeList own = rows(snapshot.catalog().get(namespace), step);
+                        snapshot = snapshot.with(ChangeOverlay.apply(own.soFar(), overlay, snapshot.catalog()));
                         written = own.bytes();
                     }
                     bytes += Math.max(
@@ -238,9 +239,10 @@ final class EditBatch {
         return evaluated;
     }
 
-    private Step step(View view, CollectionEntry collection, Editor.One statement) {
+    private Step step(Snapshot snapshot, CollectionEntry collection, Editor.One statement) {
         Selection all = statement.selection();
-        Optional<Row> row = new Selection(all.query().limited(1), all.test(), all.context()).first(view, collection);
+        Optional<Row> row =
+                new Selection(all.query().limited(1), all.test(), all.context()).first(snapshot, collection);
         Edit edit = statement.edit();
         if (row.isEmpty()) {
             if (statement.upsert().isEmpty()) {
@@ -262,13 +264,13 @@ final class EditBatch {
     }
 
     /** Evaluates a multi-document statement, or returns null if it must run alone. */
-    private @Nullable List<Step> steps(View view, CollectionEntry collection, Editor.One statement) {
+    private @Nullable List<Step> steps(Snapshot snapshot, CollectionEntry collection, Editor.One statement) {
         if (Editor.isBlocked(collection) || recorded.session().isRetryable()) {
             return null;
         }
         Map<RecordId, Step> steps = new TreeMap<>();
         long bytes = 0;
-        try (Execution execution = statement.selection().open(view, collection)) {
+        try (Execution execution = statement.selection().open(snapshot, collection)) {
             for (Row row = execution.next(); row != null; row = execution.next()) {
                 if (statement.within().isEmpty()
                         || Editor.isWithin(statement.within().get(), collection, row.document())) {
@@ -366,22 +368,23 @@ final class EditBatch {
         locks.keys(keys, operation);
     }
 
-    private boolean isValid(View view, CollectionEntry collection, Evaluated statement, Set<RecordId> validated) {
+    private boolean isValid(
+            Snapshot snapshot, CollectionEntry collection, Evaluated statement, Set<RecordId> validated) {
         CollectionEntry now = unit.catalog().byIdent(collection.ident()).orElse(collection);
         if (excludesMigrations(collection, statement)
                 && (!now.ownership().equals(collection.ownership()) || Editor.isBlocked(now))) {
             return false;
         }
         return statement.steps().stream()
-                .allMatch(step -> step.id() == null || isValid(view, collection, step, validated.add(step.id())));
+                .allMatch(step -> step.id() == null || isValid(snapshot, collection, step, validated.add(step.id())));
     }
 
     /** Whether no other writer has changed the document, and it stays under its shard key on this shard. */
-    private boolean isValid(View view, CollectionEntry collection, Step step, boolean firstUse) {
+    private boolean isValid(Snapshot snapshot, CollectionEntry collection, Step step, boolean firstUse) {
         Image before = step.before();
         if (before != null) {
             if (firstUse
-                    && !view.document(collection, Objects.requireNonNull(step.id()))
+                    && !snapshot.document(collection, Objects.requireNonNull(step.id()))
                             .equals(Optional.of(before.document()))) {
                 return false;
             }

@@ -13,7 +13,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
@@ -151,10 +151,10 @@ final class EditGroup implements UpdateQueue.Update {
             }
         }
 
-        View view = unit.snapshot();
+        Snapshot snapshot = unit.snapshot();
         List<RecordId> processed = new ArrayList<>(inOrder.size());
         for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
-            if (!evaluate(view, each.getKey(), each.getValue())) {
+            if (!evaluate(snapshot, each.getKey(), each.getValue())) {
                 return Result.BLOCKED;
             }
             processed.add(each.getKey());
@@ -264,8 +264,8 @@ final class EditGroup implements UpdateQueue.Update {
     }
 
     /** Returns false if the document's old or new shard key is in a critical section. */
-    private boolean evaluate(View view, RecordId id, RawDocument seen) {
-        Optional<RawDocument> found = view.document(collection, id);
+    private boolean evaluate(Snapshot snapshot, RecordId id, RawDocument seen) {
+        Optional<RawDocument> found = snapshot.document(collection, id);
         if (found.isEmpty()) {
             missing.add(seen);
             return true;

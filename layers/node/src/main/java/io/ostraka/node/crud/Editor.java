@@ -22,8 +22,8 @@ import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Edit;
@@ -75,7 +75,7 @@ public final class Editor {
     }
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final WriteChecks checks;
     private final DocumentPreparer preparer;
     private final Inserter inserter;
@@ -83,14 +83,14 @@ public final class Editor {
 
     public Editor(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             WriteChecks checks,
             DocumentPreparer preparer,
             Inserter inserter,
             TransactionWriters transactions) {
         this.transactions = transactions;
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.checks = checks;
         this.preparer = preparer;
         this.inserter = inserter;
@@ -98,7 +98,8 @@ public final class Editor {
 
     /** Returns an editor that skips the steps that a command bypasses. */
     public Editor bypassing(Bypass bypass) {
-        return new Editor(units, views, checks, preparer.bypassing(bypass), inserter.bypassing(bypass), transactions);
+        return new Editor(
+                units, snapshots, checks, preparer.bypassing(bypass), inserter.bypassing(bypass), transactions);
     }
 
     /** Fills in the empty timestamps of a replacement document, as an insert does. */
@@ -154,7 +155,7 @@ public final class Editor {
         while (true) {
             operation.checkAlive();
             watch.note();
-            View view = snapshot.get();
+            Snapshot view = snapshot.get();
             Optional<Row> found = first(namespace, selection, view, operation);
             if (found.isEmpty()) {
                 if (upsert.isEmpty()) {
@@ -172,7 +173,8 @@ public final class Editor {
                 CommandException error = inserted.errors().getFirst().error();
                 if (error.code() == ErrorCode.STALE_CONFIG
                         && operation.options().shardVersion().isPresent()) {
-                    checks.guard().check(operation, namespace, views.catalog().find(namespace));
+                    checks.guard()
+                            .check(operation, namespace, snapshots.catalog().find(namespace));
                     throw DocumentOwnership.wouldChangeOwningShard();
                 }
                 if (error.code() != DUPLICATE_KEY) {
@@ -212,7 +214,7 @@ public final class Editor {
             Operation operation) {
         PrimaryState primary = units.primary();
         try (LockSet standing = primary.locks().begin()) {
-            Optional<CollectionEntry> collection = views.catalog().find(namespace);
+            Optional<CollectionEntry> collection = snapshots.catalog().find(namespace);
             if (recorded.session().isRetryable()
                     && collection.flatMap(CollectionEntry::ownership).isPresent()) {
                 standing.manyDocuments(collection.orElseThrow().ident(), primary.nextMany());
@@ -234,7 +236,7 @@ public final class Editor {
             Namespace namespace, List<One> statements, StatementRecorder recorded, Operation operation) {
         startStatement(namespace, operation);
         PreparedReads.await(
-                views,
+                snapshots,
                 PreparedReads.ANY_TIME,
                 new ReadScope(
                         namespace::equals,
@@ -257,10 +259,10 @@ public final class Editor {
 
     /** Locks alone would miss a document that matches only after a prepared transaction's write. */
     private void awaitPrepared(Namespace namespace, Selection selection, Operation operation) {
-        PreparedReads.await(views, PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation);
+        PreparedReads.await(snapshots, PreparedReads.ANY_TIME, ReadScope.of(namespace, selection), operation);
     }
 
-    private Optional<Row> first(Namespace namespace, Selection selection, View view, Operation operation) {
+    private Optional<Row> first(Namespace namespace, Selection selection, Snapshot view, Operation operation) {
         Optional<CollectionEntry> collection = view.find(namespace);
         checks.checkWrite(operation, namespace, collection);
         collection.ifPresent(CollectionEntry::checkIsCollection);
@@ -291,7 +293,7 @@ public final class Editor {
         startStatement(scanned.namespace(), operation);
         EditOutcome outcome = excludingMigrations(scanned.namespace(), operation, (_, current) -> {
             Map<RecordId, RawDocument> group = new TreeMap<>(found);
-            group.values().removeIf(document -> !View.owns(current, document));
+            group.values().removeIf(document -> !Snapshot.owns(current, document));
             long deleted = 0;
             while (!group.isEmpty()) {
                 deleted += unblocked(scanned, selection, Edit.DELETE, group, operation)
@@ -303,20 +305,20 @@ public final class Editor {
     }
 
     private EditOutcome excludingMigrations(
-            Namespace namespace, Operation operation, BiFunction<View, CollectionEntry, EditOutcome> edits) {
+            Namespace namespace, Operation operation, BiFunction<Snapshot, CollectionEntry, EditOutcome> edits) {
         CatalogWatch watch = checks.watch(operation, namespace);
         while (true) {
             operation.checkAlive();
             watch.note();
             PrimaryState primary = units.primary();
             try (LockSet standing = primary.locks().begin()) {
-                Optional<CollectionEntry> known = views.catalog().find(namespace);
+                Optional<CollectionEntry> known = snapshots.catalog().find(namespace);
                 if (known.isEmpty()) {
                     checks.checkWrite(operation, namespace, known);
                     return EditOutcome.NOTHING;
                 }
                 standing.manyDocuments(known.get().ident(), primary.nextMany());
-                try (View view = views.open()) {
+                try (Snapshot view = snapshots.open()) {
                     Optional<CollectionEntry> collection = view.find(namespace);
                     checks.checkWrite(operation, namespace, collection);
                     collection.ifPresent(CollectionEntry::checkIsCollection);
@@ -334,7 +336,7 @@ public final class Editor {
     }
 
     private boolean isBlocked(Namespace namespace) {
-        return views.catalog().find(namespace).filter(Editor::isBlocked).isPresent();
+        return snapshots.catalog().find(namespace).filter(Editor::isBlocked).isPresent();
     }
 
     static boolean isBlocked(CollectionEntry collection) {
@@ -345,7 +347,7 @@ public final class Editor {
     }
 
     private EditOutcome all(
-            View view,
+            Snapshot view,
             CollectionEntry collection,
             Selection selection,
             Edit edit,
@@ -388,8 +390,8 @@ public final class Editor {
     }
 
     /** Finds the records to which shard key updates have moved documents since a snapshot. */
-    private List<StoredRecord> relocated(View scanned, CollectionEntry collection, List<RawDocument> documents) {
-        try (View now = views.open()) {
+    private List<StoredRecord> relocated(Snapshot scanned, CollectionEntry collection, List<RawDocument> documents) {
+        try (Snapshot now = snapshots.open()) {
             return documents.stream()
                     .flatMap(document ->
                             Lookup.all(now, collection, collection.collation().key(document.find("_id"))).stream())

@@ -15,9 +15,9 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.UnsortedSeries;
@@ -56,7 +56,7 @@ public final class MetadataSorter {
     private static final Duration RESCAN_DELAY = Duration.ofMinutes(5);
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final AtomicWrite atomicWrite;
     private final Editor editor;
     private final Supplier<RunContext> contexts;
@@ -65,13 +65,13 @@ public final class MetadataSorter {
     /** Creates the task; {@code editor} must bypass validation, and {@code operation} is killed at step-down. */
     public MetadataSorter(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             AtomicWrite atomicWrite,
             Editor editor,
             Supplier<RunContext> contexts,
             Operation operation) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.atomicWrite = atomicWrite;
         this.editor = editor;
         this.contexts = contexts;
@@ -95,7 +95,7 @@ public final class MetadataSorter {
     private void sortReceived(UnsortedSeries received) {
         List<Optional<Ownership>> scanned = List.of();
         while (true) {
-            long seen = views.progress().catalogChanges();
+            long seen = snapshots.progress().catalogChanges();
             List<CollectionEntry> pending =
                     series().stream().filter(received::contains).toList();
             List<Optional<Ownership>> owned =
@@ -103,14 +103,14 @@ public final class MetadataSorter {
             if (owned.equals(scanned) || sortAll(pending)) {
                 scanned = owned;
             }
-            var _ = operation.waitFor(views.progress().catalogChangeAfter(seen), RESCAN_DELAY.toNanos());
+            var _ = operation.waitFor(snapshots.progress().catalogChangeAfter(seen), RESCAN_DELAY.toNanos());
         }
     }
 
     private void sortStored(UnsortedSeries received) {
         // An earlier primary may have filled these resharding copies.
         series().stream().filter(MetadataSorter::isCopy).forEach(received::add);
-        boolean last = DataFormat.SORTED_SERIES_METADATA.isAllowedIn(StoredFormat.read(views));
+        boolean last = DataFormat.SORTED_SERIES_METADATA.isAllowedIn(StoredFormat.read(snapshots));
         // A migration or rename can make a scan miss measurements.
         while (!sortAll(series())) {
             operation.sleep(RESCAN_DELAY);
@@ -128,11 +128,11 @@ public final class MetadataSorter {
     }
 
     private boolean isDone() {
-        return Lookup.setDocument(views, DONE).isPresent();
+        return Lookup.setDocument(snapshots, DONE).isPresent();
     }
 
     private List<CollectionEntry> series() {
-        return views.catalog().all(CollectionTrait.TIME_SERIES).stream()
+        return snapshots.catalog().all(CollectionTrait.TIME_SERIES).stream()
                 .filter(entry -> entry.parsedOptions().timeSeries().metaField().isPresent())
                 .toList();
     }
@@ -173,12 +173,12 @@ public final class MetadataSorter {
         do {
             List<BsonValue> ids = new ArrayList<>();
             CollectionEntry series;
-            try (View view = views.open()) {
-                series = view.catalog().byIdent(ident).orElse(null);
+            try (Snapshot snapshot = snapshots.open()) {
+                series = snapshot.catalog().byIdent(ident).orElse(null);
                 if (series == null) {
                     return found;
                 }
-                position = scan(view, series, position, ids);
+                position = scan(snapshot, series, position, ids);
             }
             if (!ids.isEmpty()) {
                 rewrite(series, ids);
@@ -191,9 +191,9 @@ public final class MetadataSorter {
 
     /** Collects the {@code _id}s of one batch's unsorted measurements. Returns its last record, or empty at the end. */
     private static Optional<RecordId> scan(
-            View view, CollectionEntry series, Optional<RecordId> after, List<BsonValue> ids) {
+            Snapshot snapshot, CollectionEntry series, Optional<RecordId> after, List<BsonValue> ids) {
         try (RecordScan records =
-                new RecordScan(view.store(), new RecordStore(series.ident()), after.orElse(RecordId.START))) {
+                new RecordScan(snapshot.store(), new RecordStore(series.ident()), after.orElse(RecordId.START))) {
             long bytes = 0;
             for (byte[] next = records.next(); next != null; next = records.next()) {
                 RawDocument measurement = RawDocument.of(next);
@@ -214,7 +214,8 @@ public final class MetadataSorter {
                 .collated(series.collation());
         // The editor holds the collection lock, under which the name may belong to another collection.
         Edit sort = Edit.of(
-                before -> views.catalog()
+                before -> snapshots
+                        .catalog()
                         .find(series.namespace())
                         .map(now -> Buckets.normalize(now, before))
                         .filter(sorted -> !sorted.equals(before))

@@ -9,7 +9,7 @@ import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
@@ -30,17 +30,17 @@ public final class Compactor {
     private static final Logger LOG = LoggerFactory.getLogger(Compactor.class);
 
     private final Engine engine;
-    private final Views views;
+    private final Snapshots snapshots;
     private final TaskScope tasks;
     private final SpaceReclaimer reclaimer;
     private final SmallTableMerger merger;
     private @Nullable Task autoCompact;
 
-    public Compactor(Engine engine, StateMachine machine, Views views, TaskScope tasks, Clock clock) {
+    public Compactor(Engine engine, StateMachine machine, Snapshots snapshots, TaskScope tasks, Clock clock) {
         this.engine = engine;
-        this.views = views;
+        this.snapshots = snapshots;
         this.tasks = tasks;
-        reclaimer = new SpaceReclaimer(engine, machine, views, clock);
+        reclaimer = new SpaceReclaimer(engine, machine, snapshots, clock);
         merger = new SmallTableMerger(engine);
     }
 
@@ -63,7 +63,7 @@ public final class Compactor {
         Operation operation = autoCompact.operation();
         autoCompact.execute(() -> {
             try {
-                long freed = views.catalog().all().stream()
+                long freed = snapshots.catalog().all().stream()
                         .filter(collection -> !collection.isView())
                         .mapToLong(collection -> compact(collection, targetMegabytes, operation))
                         .sum();

@@ -7,7 +7,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.disk.Garbage.Kind;
 import io.ostraka.node.disk.Garbage.Range;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
@@ -47,16 +47,16 @@ final class GarbageSurvey {
     private static final double MIN_GAIN_ON_LOW_DISK = 0.01;
 
     private final Engine engine;
-    private final View view;
+    private final Snapshot snapshot;
     private final boolean diskLow;
     private final double gain;
     private final Map<Garbage.Key, Long> sweptSizes;
     private final Set<Garbage.Key> seen = new HashSet<>();
 
     /** Creates a survey. It removes the entries of {@code sweptSizes}, the sizes after earlier sweeps, that it no longer needs. */
-    GarbageSurvey(Engine engine, View view, boolean diskLow, Map<Garbage.Key, Long> sweptSizes) {
+    GarbageSurvey(Engine engine, Snapshot snapshot, boolean diskLow, Map<Garbage.Key, Long> sweptSizes) {
         this.engine = engine;
-        this.view = view;
+        this.snapshot = snapshot;
         this.diskLow = diskLow;
         this.sweptSizes = sweptSizes;
         gain = diskLow ? MIN_GAIN_ON_LOW_DISK : MIN_GAIN;
@@ -65,7 +65,7 @@ final class GarbageSurvey {
     /** Runs the survey. The snapshot history still needs the dropped data of the {@code retained} idents. */
     List<Garbage> run(Set<Integer> retained) {
         List<Garbage> data = new ArrayList<>(dropped(retained));
-        for (CollectionEntry entry : view.catalog().all()) {
+        for (CollectionEntry entry : snapshot.catalog().all()) {
             inCollection(entry).ifPresent(data::add);
         }
         data.removeIf(this::wasSwept);
@@ -126,11 +126,11 @@ final class GarbageSurvey {
     }
 
     private Optional<Garbage> inCollection(CollectionEntry entry) {
-        long deleted = MetaRows.deletedBytes(view.store(), entry.ident());
+        long deleted = MetaRows.deletedBytes(snapshot.store(), entry.ident());
         if (deleted == 0 && !diskLow) {
             return Optional.empty();
         }
-        Totals totals = view.totals(entry);
+        Totals totals = snapshot.totals(entry);
         long live = totals.bytes() + RECORD_OVERHEAD_BYTES * totals.documents();
         if (diskLow) {
             // A sweep of the tombstones is cheaper, so it comes first if they can explain most of the excess.
@@ -167,7 +167,7 @@ final class GarbageSurvey {
     private List<Garbage> dropped(Set<Integer> retained) {
         IntStream.Builder used = IntStream.builder().add(Integer.MAX_VALUE);
         retained.forEach(used::add);
-        for (CollectionEntry entry : view.catalog().all()) {
+        for (CollectionEntry entry : snapshot.catalog().all()) {
             used.add(entry.ident());
             // The conversion of a time series drops the entries of the index that becomes implicit.
             entry.indexes().stream()
@@ -212,7 +212,7 @@ final class GarbageSurvey {
                         new Range(
                                 Family.OPLOG,
                                 OplogRow.key(0, 0),
-                                OplogRow.key(view.oplogFrom(), 0),
+                                OplogRow.key(snapshot.oplogFrom(), 0),
                                 Target.WHOLE_RANGE,
                                 0)),
                 inLog(
@@ -222,13 +222,13 @@ final class GarbageSurvey {
                                 OplogImages.key(0),
                                 OplogImages.key(-1),
                                 Target.DELETED_KEYS,
-                                view.oplogTotals().bytes())),
+                                snapshot.oplogTotals().bytes())),
                 inLog(
                         Kind.HISTORY,
                         new Range(
                                 Family.UNDO,
                                 UndoRecords.start(0),
-                                UndoRecords.start(view.historyStart()),
+                                UndoRecords.start(snapshot.historyStart()),
                                 Target.WHOLE_RANGE,
                                 0)));
     }

@@ -5,8 +5,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.StateMachine;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RangeSweep;
@@ -62,24 +62,24 @@ final class SpaceReclaimer {
 
     private final Engine engine;
     private final StateMachine machine;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final SequencedMap<Garbage.Key, Job> jobs = new LinkedHashMap<>();
     private final Map<Family, TableListing> tables = new EnumMap<>(Family.class);
     private final Map<Garbage.Key, Long> sweptSizes = new HashMap<>();
     private long surveyedNanos;
 
-    SpaceReclaimer(Engine engine, StateMachine machine, Views views, Clock clock) {
+    SpaceReclaimer(Engine engine, StateMachine machine, Snapshots snapshots, Clock clock) {
         this.engine = engine;
         this.machine = machine;
-        this.views = views;
+        this.snapshots = snapshots;
         this.clock = clock;
         surveyedNanos = clock.nanos();
     }
 
     /** Queues new garbage if a survey is due. */
     void plan(boolean diskLow) {
-        int collections = views.catalog().size();
+        int collections = snapshots.catalog().size();
         long interval = diskLow
                 ? LOW_DISK_MILLIS_PER_COLLECTION * collections
                 : SURVEY_INTERVAL_MILLIS + MILLIS_PER_COLLECTION * collections;
@@ -87,9 +87,9 @@ final class SpaceReclaimer {
             return;
         }
         surveyedNanos = clock.nanos();
-        views.pruneCounters();
-        try (View view = views.open()) {
-            queue(new GarbageSurvey(engine, view, diskLow, sweptSizes).run(machine.retainedIdents()));
+        snapshots.pruneCounters();
+        try (Snapshot snapshot = snapshots.open()) {
+            queue(new GarbageSurvey(engine, snapshot, diskLow, sweptSizes).run(machine.retainedIdents()));
         }
     }
 

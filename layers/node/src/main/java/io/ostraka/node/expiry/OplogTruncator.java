@@ -11,8 +11,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import java.nio.file.Path;
@@ -83,7 +83,7 @@ public final class OplogTruncator implements Task.Step {
     private static final long MAX_IMAGE_BYTES = 1L << 30;
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
@@ -100,9 +100,9 @@ public final class OplogTruncator implements Task.Step {
      * @param neededFrom the earliest cluster time still needed, or -1 for none
      */
     public OplogTruncator(
-            WriteUnits units, Views views, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom) {
+            WriteUnits units, Snapshots snapshots, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.clock = clock;
         this.limits = limits;
         this.neededFrom = neededFrom;
@@ -113,7 +113,7 @@ public final class OplogTruncator implements Task.Step {
         boolean first = written == null;
         boolean grew = written != null && !written.cancel(false);
         dueAtBytes += first || grew ? limits.get().everyBytes() : 0;
-        written = views.progress().oplogReaches(dueAtBytes);
+        written = snapshots.progress().oplogReaches(dueAtBytes);
         try {
             // Without writes, the limit may have shrunk, or the retention time may have passed.
             if (grew || (!first && isWellOverLimit())) {
@@ -132,8 +132,8 @@ public final class OplogTruncator implements Task.Step {
 
     private boolean isWellOverLimit() {
         Limits bounds = limits.get();
-        try (View view = views.open()) {
-            return view.oplogTotals().bytes() - bounds.bytes() > bounds.everyBytes();
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.oplogTotals().bytes() - bounds.bytes() > bounds.everyBytes();
         }
     }
 
@@ -145,10 +145,10 @@ public final class OplogTruncator implements Task.Step {
         long upTo = 0;
         long bytes = 0;
         long entries = 0;
-        try (View view = views.open();
-                OplogReader reader = new OplogReader(view, 0, 0);
-                var images = new OplogImages.Released(view.store())) {
-            long excess = view.oplogTotals().bytes() - bounds.bytes();
+        try (Snapshot snapshot = snapshots.open();
+                OplogReader reader = new OplogReader(snapshot, 0, 0);
+                var images = new OplogImages.Released(snapshot.store())) {
+            long excess = snapshot.oplogTotals().bytes() - bounds.bytes();
             if (excess <= 0) {
                 return;
             }

@@ -6,8 +6,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.storage.Keys;
@@ -22,15 +22,15 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SeriesExpiry {
-    private final Views views;
+    private final Snapshots snapshots;
     private final IntSupplier bulkFactor;
     private final Editor editor;
     private final Operation operation;
     private byte[] position = {};
     private boolean finished;
 
-    SeriesExpiry(Views views, IntSupplier bulkFactor, Editor editor, Operation operation) {
-        this.views = views;
+    SeriesExpiry(Snapshots snapshots, IntSupplier bulkFactor, Editor editor, Operation operation) {
+        this.snapshots = snapshots;
         this.bulkFactor = bulkFactor;
         this.editor = editor;
         this.operation = operation;
@@ -39,8 +39,8 @@ final class SeriesExpiry {
     /** Examines about {@code limit} expired measurements, and returns the number that it deleted. */
     long takeTurn(CollectionEntry series, Selection expired, int limit) {
         long deleted = 0;
-        try (View view = views.open();
-                SeriesScan scan = expired.scanSeries(view, series, position)) {
+        try (Snapshot snapshot = snapshots.open();
+                SeriesScan scan = expired.scanSeries(snapshot, series, position)) {
             for (int examined = 0; examined < limit && !finished; ) {
                 NavigableMap<RecordId, RawDocument> group = nextGroup(scan);
                 if (!group.isEmpty()) {

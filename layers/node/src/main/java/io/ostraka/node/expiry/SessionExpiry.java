@@ -7,8 +7,8 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.OutcomeCleaner;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.WriteLimits;
@@ -30,13 +30,13 @@ public final class SessionExpiry {
     private static final Duration RETENTION = Duration.ofMinutes(30);
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final SessionWriter sessions;
     private final Clock clock;
 
-    public SessionExpiry(WriteUnits units, Views views, SessionWriter sessions, Clock clock) {
+    public SessionExpiry(WriteUnits units, Snapshots snapshots, SessionWriter sessions, Clock clock) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.sessions = sessions;
         this.clock = clock;
     }
@@ -53,12 +53,12 @@ public final class SessionExpiry {
 
     private void deleteRecords(long before, Operation operation) {
         List<RawDocument> old = new ArrayList<>();
-        try (View view = views.open()) {
-            Optional<CollectionEntry> collection = view.find(ReservedCollections.TRANSACTIONS);
+        try (Snapshot snapshot = snapshots.open()) {
+            Optional<CollectionEntry> collection = snapshot.find(ReservedCollections.TRANSACTIONS);
             if (collection.isEmpty()) {
                 return;
             }
-            try (RecordCursor rows = view.stored(collection.get()).scan()) {
+            try (RecordCursor rows = snapshot.stored(collection.get()).scan()) {
                 while (rows.next()) {
                     SessionRecord record = SessionRecord.of(rows.document());
                     if (record.wallMillis() < before) {

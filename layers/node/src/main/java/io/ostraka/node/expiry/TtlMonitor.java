@@ -14,8 +14,8 @@ import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.crud.Editor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.execute.Execution;
@@ -63,7 +63,7 @@ public final class TtlMonitor implements Task.Step {
     }
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final BackgroundScheduler background;
     private final Editor editor;
@@ -78,14 +78,14 @@ public final class TtlMonitor implements Task.Step {
 
     public TtlMonitor(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             PlacementGuard guard,
             BackgroundScheduler background,
             Editor editor,
             Supplier<RunContext> contexts,
             TtlSchedule schedule) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.background = background;
         this.editor = editor;
@@ -132,7 +132,7 @@ public final class TtlMonitor implements Task.Step {
     /** Returns the idents of all TTL rules. */
     public Set<Integer> allRules() {
         Set<Integer> idents = new TreeSet<>();
-        for (CollectionEntry collection : views.catalog().all(CollectionTrait.EXPIRING)) {
+        for (CollectionEntry collection : snapshots.catalog().all(CollectionTrait.EXPIRING)) {
             idents.addAll(TtlRule.allOf(collection).keySet());
         }
         return idents;
@@ -144,7 +144,7 @@ public final class TtlMonitor implements Task.Step {
         seriesPasses.keySet().retainAll(pending);
         for (int ident : List.copyOf(pending)) {
             operation.checkAlive();
-            Optional<TtlRule> rule = TtlRule.find(views.catalog(), ident);
+            Optional<TtlRule> rule = TtlRule.find(snapshots.catalog(), ident);
             if (rule.filter(TtlRule::isBlocked).isPresent()) {
                 continue;
             }
@@ -175,7 +175,7 @@ public final class TtlMonitor implements Task.Step {
             }
             if (collection.isInSeriesOrder()) {
                 SeriesExpiry pass = seriesPasses.computeIfAbsent(
-                        ident, _ -> new SeriesExpiry(views, units::bulkFactor, editor, operation));
+                        ident, _ -> new SeriesExpiry(snapshots, units::bulkFactor, editor, operation));
                 return new Turn(pass.takeTurn(collection, expired, limit), !pass.isFinished());
             }
             return new Turn(
@@ -195,8 +195,8 @@ public final class TtlMonitor implements Task.Step {
     }
 
     private int turnLimit(CollectionEntry collection) {
-        try (View view = views.open()) {
-            Totals totals = view.totals(collection);
+        try (Snapshot snapshot = snapshots.open()) {
+            Totals totals = snapshot.totals(collection);
             long meanBytes = totals.bytes() / Math.max(1, totals.documents());
             return Math.clamp(TURN_BYTES / Math.max(1, meanBytes), 1, TURN_DOCUMENTS);
         }
@@ -206,11 +206,11 @@ public final class TtlMonitor implements Task.Step {
     private Turn deleteWithGlobalIndexes(TtlRule rule, Selection expired, int limit, Operation operation) {
         BsonArray ids = new BsonArray();
         long bytes = 0;
-        try (View view = views.open()) {
+        try (Snapshot snapshot = snapshots.open()) {
             Optional<CollectionEntry> current =
-                    view.catalog().byIdent(rule.collection().ident());
+                    snapshot.catalog().byIdent(rule.collection().ident());
             if (current.isPresent()) {
-                try (Execution rows = expired.open(view, current.get())) {
+                try (Execution rows = expired.open(snapshot, current.get())) {
                     for (Row row = rows.next(); row != null && bytes < TURN_ID_BYTES; row = rows.next()) {
                         RawDocument id = new RawBuilder()
                                 .element(row.document().find("_id"))

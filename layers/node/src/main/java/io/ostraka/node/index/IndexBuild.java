@@ -10,8 +10,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.Multikey;
 import io.ostraka.storage.RecordWatch;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class IndexBuild {
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final BackgroundScheduler background;
     private final SpillSpace spill;
     private final Namespace namespace;
@@ -39,14 +39,14 @@ final class IndexBuild {
 
     IndexBuild(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             BackgroundScheduler background,
             SpillSpace spill,
             Namespace namespace,
             List<Integer> idents,
             Operation operation) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.background = background;
         this.spill = spill;
         this.namespace = namespace;
@@ -57,7 +57,7 @@ final class IndexBuild {
 
     void run() {
         boolean tracked = DataFormat.VERSIONED_PROPOSALS.isAllowedIn(units.format());
-        CollectionEntry collection = IndexWriter.target(views.catalog(), namespace);
+        CollectionEntry collection = IndexWriter.target(snapshots.catalog(), namespace);
         List<IndexEntry> indexes = idents.stream()
                 .map(ident -> IndexWriter.find(collection, ident))
                 .toList();
@@ -67,7 +67,7 @@ final class IndexBuild {
                 .min(RecordId::compareTo)
                 .orElseThrow();
         while (!ended) {
-            try (RecordWatch watch = views.watchRecords(collection);
+            try (RecordWatch watch = snapshots.watchRecords(collection);
                     SegmentSorter sorter =
                             new SegmentSorter(idents.size(), BulkLimits.SORT_BYTES, spill, operation::checkAlive)) {
                 scanSegment(sorter);
@@ -90,11 +90,12 @@ final class IndexBuild {
 
     private void scanSegment(SegmentSorter sorter) {
         long total;
-        try (View view = views.open()) {
-            total = view.totals(IndexWriter.target(view.catalog(), namespace)).documents();
+        try (Snapshot snapshot = snapshots.open()) {
+            total = snapshot.totals(IndexWriter.target(snapshot.catalog(), namespace))
+                    .documents();
         }
         try (KeyScan scan =
-                new KeyScan(views, units.indexer(), background, namespace, idents, scanned, total, operation)) {
+                new KeyScan(snapshots, units.indexer(), background, namespace, idents, scanned, total, operation)) {
             while (!ended && !sorter.isFull()) {
                 operation.checkAlive();
                 operation

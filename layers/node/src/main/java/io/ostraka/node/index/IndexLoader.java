@@ -10,7 +10,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.PendingCommit;
@@ -203,14 +203,15 @@ final class IndexLoader {
             return;
         }
         unit.locks().keys(keys, operation);
-        View view = unit.snapshot();
-        try (UniqueCheck check = new UniqueCheck(view, collection)) {
-            Set<KeyString> repeated =
-                    repeatedKeys(view, index, keys.stream().map(IndexKey::key).toList());
+        Snapshot snapshot = unit.snapshot();
+        try (UniqueCheck check = new UniqueCheck(snapshot, collection)) {
+            Set<KeyString> repeated = repeatedKeys(
+                    snapshot, index, keys.stream().map(IndexKey::key).toList());
             for (Keyed each : batch) {
                 if (!Collections.disjoint(repeated, each.keys().keys())
-                        && View.owns(
-                                collection, view.document(collection, each.id()).orElseThrow())) {
+                        && Snapshot.owns(
+                                collection,
+                                snapshot.document(collection, each.id()).orElseThrow())) {
                     check.take(each.id(), List.of(each.keys()), List.of());
                 }
             }
@@ -218,10 +219,10 @@ final class IndexLoader {
     }
 
     /** Returns the keys that the batch has twice, or that the index already has for another record. */
-    private Set<KeyString> repeatedKeys(View view, IndexEntry index, List<byte[]> keys) {
+    private Set<KeyString> repeatedKeys(Snapshot snapshot, IndexEntry index, List<byte[]> keys) {
         Set<KeyString> seen = HashSet.newHashSet(keys.size());
         Set<KeyString> repeated = new HashSet<>();
-        try (KeyLookup stored = view.lookup(index)) {
+        try (KeyLookup stored = snapshot.lookup(index)) {
             boolean vacant = stored.isEmpty(
                     Collections.min(keys, Arrays::compareUnsigned), Collections.max(keys, Arrays::compareUnsigned));
             for (Keyed each : batch) {

@@ -7,7 +7,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.PrimaryState;
 import java.util.function.BiConsumer;
@@ -25,12 +25,12 @@ import org.slf4j.LoggerFactory;
 final class IndexRebuilder {
     private static final Logger LOG = LoggerFactory.getLogger(IndexRebuilder.class);
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionWriter collections;
     private final IndexWriter writer;
 
-    IndexRebuilder(Views views, CollectionWriter collections, IndexWriter writer) {
-        this.views = views;
+    IndexRebuilder(Snapshots snapshots, CollectionWriter collections, IndexWriter writer) {
+        this.snapshots = snapshots;
         this.collections = collections;
         this.writer = writer;
     }
@@ -59,7 +59,7 @@ final class IndexRebuilder {
     }
 
     private void forEachOutdated(BiConsumer<Namespace, IndexEntry> action) {
-        for (CollectionEntry collection : views.catalog().all()) {
+        for (CollectionEntry collection : snapshots.catalog().all()) {
             for (IndexEntry index : collection.indexes()) {
                 if (!index.hasCurrentKeys()) {
                     action.accept(collection.namespace(), index);

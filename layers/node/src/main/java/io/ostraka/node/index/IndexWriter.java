@@ -22,9 +22,9 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.Cleanup;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.collection.ShardKeyIndexes;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.PrimaryState;
@@ -59,7 +59,7 @@ public final class IndexWriter {
     public record Created(int before, int after, boolean createdCollection) {}
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final WriteChecks checks;
     private final CollectionWriter collections;
     private final BackgroundScheduler background;
@@ -67,13 +67,13 @@ public final class IndexWriter {
 
     public IndexWriter(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             WriteChecks checks,
             CollectionWriter collections,
             BackgroundScheduler background,
             SpillSpace spill) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.checks = checks;
         this.collections = collections;
         this.background = background;
@@ -82,7 +82,7 @@ public final class IndexWriter {
 
     /** Returns a writer whose changes produce no change events. */
     public IndexWriter fromMigrate() {
-        return new IndexWriter(units.fromMigrate(), views, checks, collections.fromMigrate(), background, spill);
+        return new IndexWriter(units.fromMigrate(), snapshots, checks, collections.fromMigrate(), background, spill);
     }
 
     /** Returns the period as primary in which a build would start now. Throws if this member is not primary. */
@@ -99,18 +99,18 @@ public final class IndexWriter {
 
         checks.checkAccess(operation, namespace, access(definitions));
         boolean createdCollection = false;
-        if (views.catalog().find(namespace).isEmpty()) {
+        if (snapshots.catalog().find(namespace).isEmpty()) {
             checks.guard().checkImplicitCreate(operation, namespace);
             createdCollection = collections.createImplicitly(namespace, operation);
         }
-        int before = views.catalog().get(namespace).listedIndexes().size();
+        int before = snapshots.catalog().get(namespace).listedIndexes().size();
         List<Integer> others = new ArrayList<>();
         do {
             others.clear();
             buildAll(namespace, own -> begin(namespace, definitions, own, others, operation), operation);
         } while (!areReady(namespace, others, operation));
         return new Created(
-                before, views.catalog().get(namespace).listedIndexes().size(), createdCollection);
+                before, snapshots.catalog().get(namespace).listedIndexes().size(), createdCollection);
     }
 
     /** Indexes that can reject or delete documents count as an alteration of their collection. */
@@ -156,7 +156,7 @@ public final class IndexWriter {
                 units.admission().checkDisk();
                 // A command that only waits for another build, or that builds for $out, ends with its client.
                 operation.setOutlivesClient(operation.command().equals("createIndexes"));
-                new IndexBuild(units, views, background, spill, namespace, building, operation).run();
+                new IndexBuild(units, snapshots, background, spill, namespace, building, operation).run();
             }
             finish(namespace, building, operation);
         } catch (RuntimeException | OutOfMemoryError failed) {
@@ -173,8 +173,8 @@ public final class IndexWriter {
     /** Waits for builds to end. Returns false if one was aborted. */
     private boolean areReady(Namespace namespace, List<Integer> building, Operation operation) {
         while (true) {
-            long seen = views.progress().catalogChanges();
-            CollectionEntry entry = present(views.catalog().find(namespace), namespace);
+            long seen = snapshots.progress().catalogChanges();
+            CollectionEntry entry = present(snapshots.catalog().find(namespace), namespace);
             List<IndexEntry> left = entry.indexes().stream()
                     .filter(index -> building.contains(index.ident()))
                     .toList();
@@ -184,7 +184,7 @@ public final class IndexWriter {
             if (left.stream().allMatch(IndexEntry::isReady)) {
                 return true;
             }
-            var _ = operation.await(views.progress().catalogChangeAfter(seen));
+            var _ = operation.await(snapshots.progress().catalogChangeAfter(seen));
         }
     }
 
@@ -204,8 +204,8 @@ public final class IndexWriter {
             checks.checkDdl(operation, namespace, existing, access(definitions));
             CollectionEntry entry = present(existing, namespace);
             boolean empty;
-            try (View view = views.open()) {
-                empty = view.totals(entry).documents() == 0;
+            try (Snapshot snapshot = snapshots.open()) {
+                empty = snapshot.totals(entry).documents() == 0;
             }
             for (IndexDefinition definition : definitions) {
                 if (isThere(entry, definition)) {
@@ -216,10 +216,13 @@ public final class IndexWriter {
                             .forEach(index -> others.add(index.ident()));
                     continue;
                 }
-                DefinitionLimit.check(views.catalog(), definition.toDocument());
+                DefinitionLimit.check(snapshots.catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
-                        primary.nextIdent(definition), StoredFormat.assignKeyRules(views, entry, definition), state, 0);
+                        primary.nextIdent(definition),
+                        StoredFormat.assignKeyRules(snapshots, entry, definition),
+                        state,
+                        0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -249,15 +252,15 @@ public final class IndexWriter {
 
     /** Adds an index of a collection without documents. */
     public static void addReady(
-            Views views,
+            Snapshots snapshots,
             PrimaryState primary,
             CollectionEntry collection,
             IndexDefinition definition,
             ChangeList changes) {
-        DefinitionLimit.check(views.catalog(), definition.toDocument());
+        DefinitionLimit.check(snapshots.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
                 primary.nextIdent(definition),
-                StoredFormat.assignKeyRules(views, collection, definition),
+                StoredFormat.assignKeyRules(snapshots, collection, definition),
                 IndexEntry.State.READY,
                 0);
         changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));
@@ -304,9 +307,9 @@ public final class IndexWriter {
 
     /** Resumes builds that a failover or restart interrupted. */
     public void resume(Operation operation) {
-        new IndexRebuilder(views, collections, this).rebuildAll(operation);
+        new IndexRebuilder(snapshots, collections, this).rebuildAll(operation);
         PrimaryState primary = units.primary();
-        for (CollectionEntry entry : views.catalog().all()) {
+        for (CollectionEntry entry : snapshots.catalog().all()) {
             resumeTogether(entry, operation);
             for (IndexEntry index : entry.indexes()) {
                 if (!index.isReady() && index.hasCurrentKeys()) {
@@ -336,7 +339,7 @@ public final class IndexWriter {
                 .toList();
         if (idents.size() > 1) {
             try {
-                new IndexBuild(units, views, background, spill, entry.namespace(), idents, operation).run();
+                new IndexBuild(units, snapshots, background, spill, entry.namespace(), idents, operation).run();
             } catch (CommandException | StorageFailure | OutOfMemoryError failed) {
                 LOG.debug("Resuming the index builds on {} separately", entry.namespace(), failed);
             }
@@ -344,7 +347,7 @@ public final class IndexWriter {
     }
 
     void build(Namespace namespace, int ident, Operation operation) {
-        new IndexBuild(units, views, background, spill, namespace, List.of(ident), operation).run();
+        new IndexBuild(units, snapshots, background, spill, namespace, List.of(ident), operation).run();
     }
 
     static CollectionEntry target(Catalog catalog, Namespace namespace) {
@@ -367,7 +370,7 @@ public final class IndexWriter {
         }
         var _ = collections.change(namespace, operation, (unit, _) -> {
             ChangeList changes = unit.changes();
-            CollectionEntry entry = target(views.catalog(), namespace);
+            CollectionEntry entry = target(snapshots.catalog(), namespace);
             for (int ident : idents) {
                 replacedBy(entry, find(entry, ident))
                         .ifPresent(old -> changes.catalog(new CatalogChange.DropIndex(entry.ident(), old.ident())));
@@ -448,7 +451,7 @@ public final class IndexWriter {
      * @return the previous number of indexes
      */
     public int drop(Namespace namespace, List<String> names, Operation operation) {
-        CollectionEntry entry = present(views.catalog().find(namespace), namespace);
+        CollectionEntry entry = present(snapshots.catalog().find(namespace), namespace);
         for (String name : names) {
             IndexEntry index = entry.index(name)
                     .orElseThrow(() -> INDEX_NOT_FOUND.because("index not found with name [%s]", name));
@@ -468,7 +471,7 @@ public final class IndexWriter {
      */
     public int dropPresent(Namespace namespace, UUID uuid, List<String> names, Operation operation) {
         Optional<CollectionEntry> entry =
-                views.catalog().find(namespace).filter(found -> found.uuid().equals(uuid));
+                snapshots.catalog().find(namespace).filter(found -> found.uuid().equals(uuid));
         if (entry.stream().flatMap(found -> found.indexes().stream()).anyMatch(index -> names.contains(index.name()))) {
             dropIf(
                     namespace,
@@ -481,7 +484,7 @@ public final class IndexWriter {
 
     /** Drops all but the {@code _id} and shard key indexes, and returns the previous number of indexes. */
     public int dropAll(Namespace namespace, Operation operation) {
-        CollectionEntry entry = present(views.catalog().find(namespace), namespace);
+        CollectionEntry entry = present(snapshots.catalog().find(namespace), namespace);
         dropIf(
                 namespace,
                 index -> !index.definition().isId()

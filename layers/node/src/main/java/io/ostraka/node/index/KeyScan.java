@@ -10,8 +10,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.node.write.WriteLimits;
@@ -66,7 +66,7 @@ final class KeyScan implements AutoCloseable {
     private static final int SLICE_RECORDS = 8_192;
     private static final int ENTRY_OVERHEAD_BYTES = 64;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Indexer indexer;
     private final BackgroundScheduler background;
     private final Namespace namespace;
@@ -84,7 +84,7 @@ final class KeyScan implements AutoCloseable {
 
     /** Starts after a record. A collection of few documents is read on the calling thread. */
     KeyScan(
-            Views views,
+            Snapshots snapshots,
             Indexer indexer,
             BackgroundScheduler background,
             Namespace namespace,
@@ -92,7 +92,7 @@ final class KeyScan implements AutoCloseable {
             RecordId after,
             long documents,
             Operation operation) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.indexer = indexer;
         this.background = background;
         this.namespace = namespace;
@@ -101,7 +101,8 @@ final class KeyScan implements AutoCloseable {
         assigned = after.number();
         int threads = BulkLimits.threads(documents);
         executor = threads > 1 ? Async.executor("index scan") : Runnable::run;
-        boolean ordered = IndexWriter.target(views.catalog(), namespace).order().isPresent();
+        boolean ordered =
+                IndexWriter.target(snapshots.catalog(), namespace).order().isPresent();
         parallelism = ordered ? 1 : threads;
         if (ordered) {
             tasks.add(start(after, Long.MAX_VALUE));
@@ -159,8 +160,8 @@ final class KeyScan implements AutoCloseable {
 
     /** Stops early if the entries grow large, and reaches beyond {@code to} across a gap in the record numbers. */
     private Slice read(RecordId after, long to) {
-        try (View view = views.open()) {
-            CollectionEntry collection = IndexWriter.target(view.catalog(), namespace);
+        try (Snapshot snapshot = snapshots.open()) {
+            CollectionEntry collection = IndexWriter.target(snapshot.catalog(), namespace);
             List<IndexEntry> indexes = idents.stream()
                     .map(ident -> IndexWriter.find(collection, ident))
                     .toList();
@@ -170,7 +171,7 @@ final class KeyScan implements AutoCloseable {
             RecordId upTo = after;
             int documents = 0;
             try (RecordScan records =
-                    new RecordScan(view.store(), new RecordStore(collection.ident()), after).withoutCaching()) {
+                    new RecordScan(snapshot.store(), new RecordStore(collection.ident()), after).withoutCaching()) {
                 while (upTo.number() < to
                         && documents < SLICE_RECORDS
                         && bytes < WriteLimits.PROPOSAL_BYTES

@@ -6,9 +6,9 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -19,14 +19,14 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record KeyOrder(RecordOrder order) implements Layout {
     @Override
-    public Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number) {
+    public Optional<RecordId> locate(StoreSnapshot snapshot, RecordStore records, long number) {
         return Optional.ofNullable(snapshot.get(Family.INDEX, records.key(RecordId.of(number))))
                 .map(orderKey -> RecordId.of(orderKey, number));
     }
 
     /** Reading a locator costs as much as reading an index, so only the record cache can answer. */
     @Override
-    public Optional<StoredRecord> getIfCheap(ReadView snapshot, RecordStore records, long number) {
+    public Optional<StoredRecord> getIfCheap(StoreSnapshot snapshot, RecordStore records, long number) {
         byte[] cached = snapshot.cachedRecord(records.ident(), number);
         if (cached == null) {
             return Optional.empty();
@@ -40,7 +40,7 @@ record KeyOrder(RecordOrder order) implements Layout {
     }
 
     @Override
-    public Optional<RecordsByNumber> byNumber(ReadView snapshot, RecordStore records) {
+    public Optional<RecordsByNumber> byNumber(StoreSnapshot snapshot, RecordStore records) {
         Rows locators = snapshot.rows(Family.INDEX, records.start(), records.end());
         return Optional.of(new RecordsByNumber(records, locators, (rows, number) -> RecordId.of(rows.value(), number)));
     }

@@ -4,8 +4,8 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.RecordOrder;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -24,13 +24,13 @@ sealed interface Layout permits InsertionOrder, KeyOrder, SeriesOrder {
     }
 
     /** Returns the ID of the record with a number, which may not exist. Returns empty if the layout cannot tell. */
-    Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number);
+    Optional<RecordId> locate(StoreSnapshot snapshot, RecordStore records, long number);
 
     /** Returns the record with a number, but only if that costs less than a lookup in an index. */
-    Optional<StoredRecord> getIfCheap(ReadView snapshot, RecordStore records, long number);
+    Optional<StoredRecord> getIfCheap(StoreSnapshot snapshot, RecordStore records, long number);
 
     /** Opens a cursor in the order of the record numbers, if the layout has one. */
-    Optional<RecordsByNumber> byNumber(ReadView snapshot, RecordStore records);
+    Optional<RecordsByNumber> byNumber(StoreSnapshot snapshot, RecordStore records);
 
     /** Returns by how many leading fields of a shard key the records are sorted. */
     int sortedFields(ShardKey key);

@@ -2,8 +2,8 @@ package io.ostraka.node.layout;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,17 +14,17 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record SeriesOrder() implements Layout {
     @Override
-    public Optional<RecordId> locate(ReadView snapshot, RecordStore records, long number) {
+    public Optional<RecordId> locate(StoreSnapshot snapshot, RecordStore records, long number) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<StoredRecord> getIfCheap(ReadView snapshot, RecordStore records, long number) {
+    public Optional<StoredRecord> getIfCheap(StoreSnapshot snapshot, RecordStore records, long number) {
         return Optional.empty();
     }
 
     @Override
-    public Optional<RecordsByNumber> byNumber(ReadView snapshot, RecordStore records) {
+    public Optional<RecordsByNumber> byNumber(StoreSnapshot snapshot, RecordStore records) {
         return Optional.empty();
     }
 

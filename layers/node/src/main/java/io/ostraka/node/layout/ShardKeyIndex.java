@@ -10,8 +10,8 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -172,7 +172,7 @@ public final class ShardKeyIndex {
         if (!collection.layout().hasEstimates()) {
             return OptionalLong.empty();
         }
-        ReadView snapshot = collection.snapshot();
+        StoreSnapshot snapshot = collection.snapshot();
         long part = snapshot.estimatedBytes(entries.family(), entries.from(range.min()), entries.from(range.max()));
         long whole = snapshot.estimatedBytes(entries.family(), entries.start(), entries.end());
         return OptionalLong.of(

@@ -12,20 +12,20 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** One collection in one snapshot, including its orphans. It is valid while the snapshot is open. Thread-safe. */
 @NullMarked
 public final class StoredCollection {
-    private final ReadView snapshot;
+    private final StoreSnapshot snapshot;
     private final ReadableCollection collection;
     private final RecordStore records;
 
-    public StoredCollection(ReadView snapshot, ReadableCollection collection) {
+    public StoredCollection(StoreSnapshot snapshot, ReadableCollection collection) {
         this.snapshot = snapshot;
         this.collection = collection;
         records = new RecordStore(collection.ident());
@@ -119,7 +119,7 @@ public final class StoredCollection {
         return Layout.of(collection);
     }
 
-    ReadView snapshot() {
+    StoreSnapshot snapshot() {
         return snapshot;
     }
 

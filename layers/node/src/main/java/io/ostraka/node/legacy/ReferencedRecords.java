@@ -8,9 +8,9 @@ import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -74,8 +74,8 @@ public final class ReferencedRecords {
     public ReferencedRecords(Engine engine, Consumer<Batch> writer) {
         this.engine = engine;
         this.writer = writer;
-        try (ReadView view = engine.read();
-                Rows markers = markers(view)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows markers = markers(snapshot)) {
             for (boolean found = markers.first(); found; found = markers.next()) {
                 Location first = Location.ofMarker(markers.key());
                 var _ = markers.seekBack(new Location(first.ident, Long.MAX_VALUE).marker());
@@ -84,8 +84,8 @@ public final class ReferencedRecords {
         }
     }
 
-    private static Rows markers(ReadView view) {
-        return view.rows(Family.META, new byte[] {MARKER}, new byte[] {MARKER + 1});
+    private static Rows markers(StoreSnapshot snapshot) {
+        return snapshot.rows(Family.META, new byte[] {MARKER}, new byte[] {MARKER + 1});
     }
 
     private void cover(Location location) {
@@ -102,14 +102,14 @@ public final class ReferencedRecords {
     }
 
     private void copyStored(Location location) {
-        try (ReadView view = engine.read()) {
-            byte[] oplogKey = view.get(Family.META, location.marker());
+        try (StoreSnapshot snapshot = engine.read()) {
+            byte[] oplogKey = snapshot.get(Family.META, location.marker());
             // A marker can outlast its entry, and a backup may omit the oplog.
-            byte[] stored = oplogKey == null ? null : view.get(Family.OPLOG, oplogKey);
+            byte[] stored = oplogKey == null ? null : snapshot.get(Family.OPLOG, oplogKey);
             if (oplogKey == null || stored == null || !OplogReference.isOne(stored)) {
                 return;
             }
-            byte[] entry = OplogReference.expand(stored, view.get(Family.RECORDS, location.recordKey()));
+            byte[] entry = OplogReference.expand(stored, snapshot.get(Family.RECORDS, location.recordKey()));
             copies.add(new Copy(location, oplogKey, entry));
             copyBytes += entry.length;
         }
@@ -178,8 +178,8 @@ public final class ReferencedRecords {
     /** Deletes the markers of truncated entries, and the records that were kept only for them. */
     private void release(Batch batch, IntPredicate isKept) {
         List<Integer> idents = List.copyOf(spans.keySet());
-        try (ReadView view = engine.read();
-                Rows markers = markers(view)) {
+        try (StoreSnapshot snapshot = engine.read();
+                Rows markers = markers(snapshot)) {
             idents.forEach(ident -> releaseMarkers(batch, markers, ident));
         }
 

@@ -6,16 +6,16 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.view.ShownCollection;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.TailedSource;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.Filter;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 
 /** A few documents of a member, made when they are asked for. */
-public final class FixedCollection implements ShownCollection {
+public final class FixedCollection implements VirtualSource {
     private final VirtualCollection entry;
     private final Supplier<List<RawDocument>> documents;
 
@@ -34,12 +34,12 @@ public final class FixedCollection implements ShownCollection {
     }
 
     @Override
-    public TailedSource source(View view, Filter filter) {
+    public TailedSource source(Snapshot snapshot, Filter filter) {
         return new NumberedDocuments(documents.get(), 1);
     }
 
     @Override
-    public Totals totals(View view) {
+    public Totals totals(Snapshot snapshot) {
         return new Totals(
                 documents.get().stream().map(DocumentSum::of).reduce(DocumentSum.NONE, DocumentSum::plus),
                 DocumentSum.NONE);

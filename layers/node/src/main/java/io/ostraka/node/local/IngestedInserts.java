@@ -8,7 +8,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.change.PostImage;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
 import java.util.Arrays;
@@ -24,13 +24,14 @@ final class IngestedInserts {
     private IngestedInserts() {}
 
     /** Returns an ingested insert with its current document, or as a no-op if that is gone. Other entries are unchanged. */
-    static OplogRow complete(OplogRow row, View view) {
+    static OplogRow complete(OplogRow row, Snapshot snapshot) {
         OplogRow.Header header = row.header();
         if (header.kind() != OplogRow.Kind.INSERT || row.postImage().isPresent()) {
             return row;
         }
-        Optional<RawDocument> current =
-                header.collection().flatMap(view.catalog()::find).flatMap(collection -> find(header, collection, view));
+        Optional<RawDocument> current = header.collection()
+                .flatMap(snapshot.catalog()::find)
+                .flatMap(collection -> find(header, collection, snapshot));
         return new OplogRow(
                 row.time(),
                 row.ticks(),
@@ -45,13 +46,15 @@ final class IngestedInserts {
      * The entry's record ID is only a hint. A shard key update gives a document another record, and a shard that drops a collection
      * and receives it again reuses the numbers under the same UUID. The record cache must not be asked for such an ID.
      */
-    private static Optional<RawDocument> find(OplogRow.Header insert, CollectionEntry collection, View view) {
+    private static Optional<RawDocument> find(OplogRow.Header insert, CollectionEntry collection, Snapshot snapshot) {
         KeyString id = idOf(insert.documentKey().orElseThrow(), collection);
         byte[] key = new RecordStore(collection.ident()).key(insert.recordId().orElseThrow());
-        return Optional.ofNullable(view.store().stored(Family.RECORDS, key))
+        return Optional.ofNullable(snapshot.store().stored(Family.RECORDS, key))
                 .map(RawDocument::of)
                 .filter(document -> Arrays.equals(idOf(document, collection).bytes(), id.bytes()))
-                .or(() -> Lookup.all(view, collection, id).stream().findFirst().map(StoredRecord::document));
+                .or(() -> Lookup.all(snapshot, collection, id).stream()
+                        .findFirst()
+                        .map(StoredRecord::document));
     }
 
     private static KeyString idOf(RawDocument document, CollectionEntry collection) {

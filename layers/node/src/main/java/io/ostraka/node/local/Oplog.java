@@ -8,9 +8,9 @@ import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.ShownCollection;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.TailedSource;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
@@ -28,7 +28,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 
 /** {@code local.oplog.rs}: the oplog as a capped collection, whose records are numbered by their times. */
-public final class Oplog implements ShownCollection {
+public final class Oplog implements VirtualSource {
     private static final Namespace NAME = new Namespace("local", "oplog.rs");
 
     private static final int LAST_PART = Integer.MAX_VALUE;
@@ -53,13 +53,13 @@ public final class Oplog implements ShownCollection {
     }
 
     @Override
-    public TailedSource source(View view, Filter filter) {
-        return new Entries(view, TimeBounds.of(filter));
+    public TailedSource source(Snapshot snapshot, Filter filter) {
+        return new Entries(snapshot, TimeBounds.of(filter));
     }
 
     @Override
-    public Totals totals(View view) {
-        return view.oplogTotals();
+    public Totals totals(Snapshot snapshot) {
+        return snapshot.oplogTotals();
     }
 
     private static RecordId id(long time) {
@@ -85,29 +85,33 @@ public final class Oplog implements ShownCollection {
         return ByteBuffer.wrap(id.toByteArray()).getLong();
     }
 
-    /** The entries of one View. */
-    private record Entries(View view, TimeBounds bounds) implements TailedSource {
+    /** The entries of one snapshot. */
+    private record Entries(Snapshot snapshot, TimeBounds bounds) implements TailedSource {
         @Override
         public Walk<Stored> records(boolean backwards) {
             return backwards
                     ? new EntryScan(
-                            view, OplogReader.backwards(view, proposalTime(bounds.high())), bounds, true, _ -> true)
+                            snapshot,
+                            OplogReader.backwards(snapshot, proposalTime(bounds.high())),
+                            bounds,
+                            true,
+                            _ -> true)
                     : from(bounds.low(), _ -> true);
         }
 
         /** Returns the time of the first proposal that can have an entry at this time. */
         private long proposalTime(long time) {
-            if (Long.compareUnsigned(time, view.time()) >= 0) {
+            if (Long.compareUnsigned(time, snapshot.time()) >= 0) {
                 return time;
             }
-            try (OplogReader reader = new OplogReader(view, time, 0)) {
+            try (OplogReader reader = new OplogReader(snapshot, time, 0)) {
                 return reader.next().map(OplogRow::time).orElse(time);
             }
         }
 
         private Walk<Stored> from(long time, Predicate<RecordId> wanted) {
             return new EntryScan(
-                    view, new OplogReader(view, time, 0), new TimeBounds(time, bounds.high()), false, wanted);
+                    snapshot, new OplogReader(snapshot, time, 0), new TimeBounds(time, bounds.high()), false, wanted);
         }
 
         @Override
@@ -122,7 +126,7 @@ public final class Oplog implements ShownCollection {
         @Override
         public boolean isThere(RecordId id) {
             // The entries of the oldest proposal can precede its own time.
-            return Long.compareUnsigned(time(id), view.oplogFrom()) >= 0
+            return Long.compareUnsigned(time(id), snapshot.oplogFrom()) >= 0
                     || fetch(id).isPresent();
         }
 
@@ -148,7 +152,7 @@ public final class Oplog implements ShownCollection {
 
     /** Groups rows into entries. */
     private static final class EntryScan implements TailedSource.Walk<TailedSource.Stored> {
-        private final View view;
+        private final Snapshot snapshot;
         private final Predicate<RecordId> wanted;
         private final Deque<TailedSource.Stored> parts = new ArrayDeque<>();
         private final OplogReader reader;
@@ -157,8 +161,13 @@ public final class Oplog implements ShownCollection {
         private Optional<OplogRow> ahead = Optional.empty();
         private boolean begun;
 
-        EntryScan(View view, OplogReader reader, TimeBounds bounds, boolean backwards, Predicate<RecordId> wanted) {
-            this.view = view;
+        EntryScan(
+                Snapshot snapshot,
+                OplogReader reader,
+                TimeBounds bounds,
+                boolean backwards,
+                Predicate<RecordId> wanted) {
+            this.snapshot = snapshot;
             this.wanted = wanted;
             this.reader = reader;
             this.bounds = bounds;
@@ -190,13 +199,13 @@ public final class Oplog implements ShownCollection {
             long time = ahead.get().entryTime();
             List<OplogRow> rows = new ArrayList<>();
             while (ahead.isPresent() && ahead.get().entryTime() == time) {
-                rows.add(IngestedInserts.complete(ahead.get(), view));
+                rows.add(IngestedInserts.complete(ahead.get(), snapshot));
                 ahead = reader.next();
             }
             if (backwards) {
                 Collections.reverse(rows);
             }
-            List<RawDocument> entries = OplogEntry.of(rows, view.catalog());
+            List<RawDocument> entries = OplogEntry.of(rows, snapshot.catalog());
             for (int part = 0; part < entries.size(); part++) {
                 RecordId id = id(time, part, entries.size());
                 if (wanted.test(id)) {

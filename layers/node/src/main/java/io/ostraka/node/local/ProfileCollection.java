@@ -6,9 +6,9 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.VirtualCollection;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.view.ShownCollection;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.TailedSource;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.Filter;
 import java.util.ArrayDeque;
 import java.util.Deque;
@@ -18,7 +18,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 
 /** {@code system.profile} of one database: the newest entries, in memory. Safe for many threads. */
-final class ProfileCollection implements ShownCollection {
+final class ProfileCollection implements VirtualSource {
     private final VirtualCollection entry;
     private final CollectionEntry.Capped bounds;
     private final Deque<RawDocument> entries = new ArrayDeque<>();
@@ -50,12 +50,12 @@ final class ProfileCollection implements ShownCollection {
     }
 
     @Override
-    public synchronized TailedSource source(View view, Filter filter) {
+    public synchronized TailedSource source(Snapshot snapshot, Filter filter) {
         return new NumberedDocuments(List.copyOf(entries), first);
     }
 
     @Override
-    public synchronized Totals totals(View view) {
+    public synchronized Totals totals(Snapshot snapshot) {
         return new Totals(new DocumentSum(entries.size(), bytes, 0), DocumentSum.NONE);
     }
 

@@ -10,7 +10,7 @@ import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
@@ -37,12 +37,12 @@ public final class Profiles implements ProfileStore {
     private static final int DATABASES_MAX = 10_000;
 
     private final AtomicLong addedBytes = new AtomicLong();
-    private final Views views;
+    private final Snapshots snapshots;
     private final Set<String> on = ConcurrentHashMap.newKeySet();
     private final Map<String, ProfileCollection> profiles = new ConcurrentHashMap<>();
 
-    public Profiles(Views views) {
-        this.views = views;
+    public Profiles(Snapshots snapshots) {
+        this.snapshots = snapshots;
     }
 
     /** Whether it is the name of one, there or not. */
@@ -64,7 +64,7 @@ public final class Profiles implements ProfileStore {
     private ProfileCollection shown(String database, BsonDocument options) {
         // Idents of what is shown are told apart by name, too.
         ProfileCollection made = new ProfileCollection(Change.OPLOG - 3, new Namespace(database, NAME), options);
-        views.show(made);
+        snapshots.show(made);
         return made;
     }
 
@@ -116,7 +116,7 @@ public final class Profiles implements ProfileStore {
         if (on.contains(namespace.database())) {
             throw ILLEGAL_OPERATION.because("turn off profiling before dropping %s collection", namespace);
         }
-        views.hide(namespace);
+        snapshots.hide(namespace);
         return profiles.remove(namespace.database()) != null;
     }
 

@@ -4,7 +4,7 @@
  *
  * <p><b>Way through.</b> A {@link io.ostraka.node.local.Oplog} makes an {@link io.ostraka.node.local.OplogEntry} of the rows
  * of each proposal; {@link io.ostraka.node.local.FixedCollection} shows documents that are made when they are asked for. A
- * member gives them to its Views, where a query finds them beside the collections.
+ * member gives them to its snapshots, where a query finds them beside the collections.
  *
  * <p><b>Always.</b> A proposal is one entry with one time. Nothing is stored: entries are made of the rows when they are read.
  *

@@ -38,8 +38,8 @@ import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Indexer;
@@ -97,7 +97,7 @@ public final class Member implements AutoCloseable {
     private final PrimaryServices primaryServices;
     private final Compactor compactor;
     private final HybridClock clock;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Profiles profiles;
     private final WriteUnits units;
     private final WriteChecks checks;
@@ -147,7 +147,7 @@ public final class Member implements AutoCloseable {
                 settings.ids());
         machine = StateMachine.open(
                 engine, clock, folder.stamp().memberId(), Optional.of(mark), RaftFolder.hasLog(folder.path()));
-        views = new Views(engine, machine);
+        snapshots = new Snapshots(engine, machine);
 
         boolean fresh = machine.applied().index() == 0;
         IntSupplier stampedFormat = () -> folder.stamp().format();
@@ -157,7 +157,7 @@ public final class Member implements AutoCloseable {
                 folder.path(),
                 settings.address(),
                 engine,
-                new ReplicatedData(machine, views, this::atomicWrite, clock, stampedFormat),
+                new ReplicatedData(machine, snapshots, this::atomicWrite, clock, stampedFormat),
                 stampedFormat,
                 disk,
                 background,
@@ -169,29 +169,29 @@ public final class Member implements AutoCloseable {
         WriteAdmission admission =
                 new WriteAdmission(disk, () -> machine.state().preparedBytes(), settings.clock());
         Indexer indexer = new Indexer(context(() -> {}), set.format()::current);
-        units = new WriteUnits(set.group(), views, clock, admission, indexer, set.format()::known);
-        checks = new WriteChecks(views, settings.guard());
+        units = new WriteUnits(set.group(), snapshots, clock, admission, indexer, set.format()::known);
+        checks = new WriteChecks(snapshots, settings.guard());
         atomicWrite = new AtomicWrite(units, settings.ids());
-        collections = new CollectionWriter(units, views, checks, settings.ids(), settings.clock());
-        indexes = new IndexWriter(units, views, checks, collections, background, spill);
+        collections = new CollectionWriter(units, snapshots, checks, settings.ids(), settings.clock());
+        indexes = new IndexWriter(units, snapshots, checks, collections, background, spill);
         sessions = new SessionWriter(
                 units,
-                views,
+                snapshots,
                 collections,
                 settings.clock(),
                 (lsid, number) -> transactions().overtaken(lsid, number));
         transactions = new Transactions(units, sessions, settings.clock());
         DocumentPreparer preparer =
                 new DocumentPreparer(settings.ids(), Validators.in(() -> context(() -> {})), units::clockReading);
-        transactionWriters = new TransactionWriters(transactions, views, checks, preparer, collections, sessions);
+        transactionWriters = new TransactionWriters(transactions, snapshots, checks, preparer, collections, sessions);
         inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
-        editor = new Editor(units, views, checks, preparer, inserter, transactionWriters);
+        editor = new Editor(units, snapshots, checks, preparer, inserter, transactionWriters);
         set.resumeRecovery();
         if (fresh && set.group().isAlone()) {
             upgradeFormat(internal("initialize", Deadline.never(settings.clock())));
         }
         stampFormat();
-        compactor = new Compactor(engine, machine, views, tasks, settings.clock());
+        compactor = new Compactor(engine, machine, snapshots, tasks, settings.clock());
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
@@ -211,11 +211,11 @@ public final class Member implements AutoCloseable {
         if (owner.isEmpty()) {
             settings.resources().pendingWrites().register(engine, settings.setName(), admission::pendingDiskBytes);
         }
-        profiles = new Profiles(views);
+        profiles = new Profiles(snapshots);
         concerns = new StoredConcerns(this);
         rules = new StoredRules(this);
-        views.show(new Oplog(() -> oplogBounds.get().bytes()));
-        views.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
+        snapshots.show(new Oplog(() -> oplogBounds.get().bytes()));
+        snapshots.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         primaryServices = new PrimaryServices(set.group(), runner);
         primaryServices.add(term -> PrimaryTasks.start(this, () -> oplogNeededFrom.getAsLong(), term));
     }
@@ -422,12 +422,12 @@ public final class Member implements AutoCloseable {
     }
 
     /** The present state. Closed by the caller. */
-    public View view() {
-        return views.open();
+    public Snapshot snapshot() {
+        return snapshots.open();
     }
 
-    public Views views() {
-        return views;
+    public Snapshots snapshots() {
+        return snapshots;
     }
 
     /** How many writes of others were applied here. */
@@ -494,7 +494,7 @@ public final class Member implements AutoCloseable {
                                 folder.stamp().clusterId(),
                                 folder.stamp().memberId()),
                         Optional.of(this));
-                views.shown().values().forEach(local.views::show); // listed there, and read here
+                snapshots.shown().values().forEach(local.snapshots::show); // listed there, and read here
                 scrubber().include(local.scrubber());
                 if (maintaining) {
                     local.startMaintenance();
@@ -573,7 +573,7 @@ public final class Member implements AutoCloseable {
 
     /** Prepares, commits and aborts transactions. */
     public TransactionEnds transactionEnds() {
-        return new TransactionEnds(units, views, settings.clock(), transactions, sessions, collections);
+        return new TransactionEnds(units, snapshots, settings.clock(), transactions, sessions, collections);
     }
 
     public TransactionWriters transactionWriters() {
@@ -626,7 +626,7 @@ public final class Member implements AutoCloseable {
     public void noopAfter(BsonTimestamp time, Operation operation) {
         operation.awaitLock(nooping, Timeouts.CLUSTER_TIME.nanos());
         try {
-            if (Long.compareUnsigned(views().time(), time.getValue()) < 0) {
+            if (Long.compareUnsigned(snapshots().time(), time.getValue()) < 0) {
                 noop(operation);
             }
         } finally {

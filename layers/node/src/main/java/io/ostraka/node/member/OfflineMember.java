@@ -25,9 +25,9 @@ import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.transaction.TransactionEnds;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.OplogReader;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.Indexer;
@@ -60,7 +60,7 @@ public final class OfflineMember implements AutoCloseable {
     private final Operation operation = Operation.ofProcess("restore", "admin", Deadline.never(Clock.SYSTEM));
     private final Ids ids = Ids.system();
     private final StateMachine machine;
-    private final Views views;
+    private final Snapshots snapshots;
     /** The first time that the oplog covers if the checkpoint has none; otherwise 0. */
     private final long oplogStart;
 
@@ -79,23 +79,23 @@ public final class OfflineMember implements AutoCloseable {
             engine.close();
             throw e;
         }
-        views = new Views(engine, machine);
-        try (View view = views.open()) {
-            oplogStart = OplogReader.oldest(view) == 0 ? view.time() + 1 : 0;
+        snapshots = new Snapshots(engine, machine);
+        try (Snapshot snapshot = snapshots.open()) {
+            oplogStart = OplogReader.oldest(snapshot) == 0 ? snapshot.time() + 1 : 0;
         }
     }
 
-    public Views views() {
-        return views;
+    public Snapshots snapshots() {
+        return snapshots;
     }
 
     /** Applies an archived batch unless the store already contains it. */
     public void replay(RedoRecord record) {
-        if (Long.compareUnsigned(record.time(), views.time()) > 0) {
-            Check.that(group == null && record.previous() == views.time(), "the redo log continues the store");
+        if (Long.compareUnsigned(record.time(), snapshots.time()) > 0) {
+            Check.that(group == null && record.previous() == snapshots.time(), "the redo log continues the store");
             machine.apply(record.entries());
             machine.expireHistory(HistoryLimits.of(0, -1, false));
-            Check.that(record.time() == views.time(), "a replayed batch gets its original time");
+            Check.that(record.time() == snapshots.time(), "a replayed batch gets its original time");
         }
     }
 
@@ -110,17 +110,17 @@ public final class OfflineMember implements AutoCloseable {
         }
     }
 
-    private void truncateOplog(View view, ChangeList changes) {
-        try (OplogReader reader = new OplogReader(view, 0, 0);
-                var images = new OplogImages.Released(view.store())) {
-            long entries = view.oplogTotals().documents();
-            long bytes = view.oplogTotals().bytes() - images.bytesBefore(-1);
+    private void truncateOplog(Snapshot snapshot, ChangeList changes) {
+        try (OplogReader reader = new OplogReader(snapshot, 0, 0);
+                var images = new OplogImages.Released(snapshot.store())) {
+            long entries = snapshot.oplogTotals().documents();
+            long bytes = snapshot.oplogTotals().bytes() - images.bytesBefore(-1);
             for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
                 entries -= row.get().number() == 0 ? row.get().ticks() : 0;
                 bytes -= reader.bytes();
             }
             changes.truncateOplog(
-                    Long.compareUnsigned(oplogStart, view.oplogFrom()) > 0 ? oplogStart : view.oplogFrom(),
+                    Long.compareUnsigned(oplogStart, snapshot.oplogFrom()) > 0 ? oplogStart : snapshot.oplogFrom(),
                     entries,
                     bytes);
         }
@@ -128,7 +128,7 @@ public final class OfflineMember implements AutoCloseable {
 
     /** Forgets the original members and identity, so that this member starts as a new replica set of one. */
     public void resetReplicaSet() {
-        int format = StoredFormat.read(views);
+        int format = StoredFormat.read(snapshots);
         write(Catalog.SET_CONFIG, write -> write.drop(Catalog.SET_CONFIG));
         write(Catalog.SET_CONFIG, write -> write.put(Catalog.SET_CONFIG, StoredFormat.document(format)));
         folder.raiseFormat(format);
@@ -153,11 +153,11 @@ public final class OfflineMember implements AutoCloseable {
 
     private TransactionEnds transactionEnds() {
         WriteUnits started = units();
-        CollectionWriter collections =
-                new CollectionWriter(started, views, new WriteChecks(views, PlacementGuard.OPEN), ids, Clock.SYSTEM);
-        SessionWriter sessions = new SessionWriter(started, views, collections, Clock.SYSTEM, (_, _) -> {});
+        CollectionWriter collections = new CollectionWriter(
+                started, snapshots, new WriteChecks(snapshots, PlacementGuard.OPEN), ids, Clock.SYSTEM);
+        SessionWriter sessions = new SessionWriter(started, snapshots, collections, Clock.SYSTEM, (_, _) -> {});
         Transactions transactions = new Transactions(started, sessions, Clock.SYSTEM);
-        return new TransactionEnds(started, views, Clock.SYSTEM, transactions, sessions, collections);
+        return new TransactionEnds(started, snapshots, Clock.SYSTEM, transactions, sessions, collections);
     }
 
     /** The first call starts a new term, after which nothing can be replayed. */
@@ -174,7 +174,7 @@ public final class OfflineMember implements AutoCloseable {
             DiskAdmission disk = new DiskAdmission(DiskMonitor.of(folder.path(), 0), () -> 0);
             units = new WriteUnits(
                     group,
-                    views,
+                    snapshots,
                     clock,
                     new WriteAdmission(disk, () -> 0, Clock.SYSTEM),
                     new Indexer(context, () -> DataFormat.LATEST),

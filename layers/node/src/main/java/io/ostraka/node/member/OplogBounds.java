@@ -6,7 +6,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -41,9 +41,9 @@ public final class OplogBounds implements Supplier<OplogTruncator.Limits> {
         if (!member.hasLocal()) {
             return Optional.empty();
         }
-        try (View view = member.local().view()) {
-            return view.find(STORED)
-                    .flatMap(collection -> Lookup.byId(view, collection, KeyString.of(ID)))
+        try (Snapshot snapshot = member.local().snapshot()) {
+            return snapshot.find(STORED)
+                    .flatMap(collection -> Lookup.byId(snapshot, collection, KeyString.of(ID)))
                     .map(found -> of(found.document()));
         }
     }

@@ -14,7 +14,7 @@ import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.expiry.TtlMonitor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SealScheduler;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.replicaset.MembershipTasks;
@@ -34,7 +34,7 @@ final class PrimaryTasks {
 
     static AutoCloseable start(Member member, LongSupplier oplogNeededFrom, TaskScope term) {
         WriteUnits units = member.writeUnits();
-        Views views = member.views();
+        Snapshots snapshots = member.snapshots();
         PlacementGuard guard = member.settings().guard();
         Clock clock = member.settings().clock();
         BackgroundScheduler pacing = member.background();
@@ -44,13 +44,13 @@ final class PrimaryTasks {
         task.apply("index-builds").once(member.indexes()::resume);
         task.apply("temporary-collections").once(new TemporaryCollectionCleaner(units, member.collections())::run);
         task.apply("oplog-truncation")
-                .start(Trigger.NOW, new OplogTruncator(units, views, clock, member.oplogBounds(), oplogNeededFrom));
+                .start(Trigger.NOW, new OplogTruncator(units, snapshots, clock, member.oplogBounds(), oplogNeededFrom));
         task.apply("ttl-monitor")
                 .start(
                         Trigger.NOW,
                         new TtlMonitor(
                                 units,
-                                views,
+                                snapshots,
                                 guard,
                                 pacing,
                                 member.editor(),
@@ -59,13 +59,14 @@ final class PrimaryTasks {
         task.apply("time-series-sealing")
                 .start(
                         Trigger.NOW,
-                        new SealScheduler(units, views, guard, pacing, member.parameters()::sealsTimeSeries));
+                        new SealScheduler(units, snapshots, guard, pacing, member.parameters()::sealsTimeSeries));
         Editor unvalidated = member.editor(new Bypass(true, true));
         task.apply("time-series-metadata")
-                .once(operation ->
-                        new MetadataSorter(units, views, member.atomicWrite(), unvalidated, contexts, operation).run());
+                .once(operation -> new MetadataSorter(
+                                units, snapshots, member.atomicWrite(), unvalidated, contexts, operation)
+                        .run());
         term.task("session-expiry")
-                .every(SessionExpiry.INTERVAL, new SessionExpiry(units, views, member.sessions(), clock)::run);
+                .every(SessionExpiry.INTERVAL, new SessionExpiry(units, snapshots, member.sessions(), clock)::run);
         return new MembershipTasks(member.set())
                 .startAsPrimary(term, units.admission().flow());
     }

@@ -7,8 +7,8 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replicaset.MemberData;
 import io.ostraka.replication.ReplicatedState;
@@ -23,11 +23,15 @@ import org.jspecify.annotations.NullMarked;
 /** Gives replica set management access to the engine. {@code writer} is available once the replica set has opened. */
 @NullMarked
 record ReplicatedData(
-        StateMachine state, Views views, Supplier<AtomicWrite> writer, HybridClock clock, IntSupplier stampedFormat)
+        StateMachine state,
+        Snapshots snapshots,
+        Supplier<AtomicWrite> writer,
+        HybridClock clock,
+        IntSupplier stampedFormat)
         implements MemberData {
     @Override
     public Optional<BsonDocument> find(BsonValue id) {
-        return Lookup.setDocument(views, id);
+        return Lookup.setDocument(snapshots, id);
     }
 
     @Override
@@ -41,7 +45,7 @@ record ReplicatedData(
 
     @Override
     public int format() {
-        return StoredFormat.read(views);
+        return StoredFormat.read(snapshots);
     }
 
     @Override
@@ -51,12 +55,12 @@ record ReplicatedData(
 
     @Override
     public long time() {
-        return views.time();
+        return snapshots.time();
     }
 
     @Override
     public long term() {
-        return views.term();
+        return snapshots.term();
     }
 
     @Override

@@ -9,7 +9,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
@@ -42,9 +42,9 @@ public final class StoredConcerns implements DefaultConcerns {
 
     /** What is stored; absent where nothing was ever set. */
     public Optional<BsonDocument> row() {
-        try (View view = member.view()) {
-            return view.find(SETTINGS)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(new BsonString(ConcernDefaults.ID))))
+        try (Snapshot snapshot = member.snapshot()) {
+            return snapshot.find(SETTINGS)
+                    .flatMap(entry -> Lookup.byId(snapshot, entry, KeyString.of(new BsonString(ConcernDefaults.ID))))
                     .map(found -> found.document().toBson());
         }
     }

@@ -11,7 +11,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -57,9 +57,9 @@ public final class StoredRules implements QueryRules {
     }
 
     private Optional<BsonDocument> setting(BsonString id) {
-        try (View view = member.view()) {
-            return view.find(SETTINGS)
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
+        try (Snapshot snapshot = member.snapshot()) {
+            return snapshot.find(SETTINGS)
+                    .flatMap(entry -> Lookup.byId(snapshot, entry, KeyString.of(id)))
                     .map(found -> found.document().toBson());
         }
     }

@@ -17,7 +17,7 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
@@ -206,7 +206,7 @@ public final class MigrationWriter {
     /** The state of one batch. Not thread-safe. */
     private final class Incoming {
         private final PrimaryState primary;
-        private final View view;
+        private final Snapshot snapshot;
         private final CollectionEntry target;
         private final KeyRange range;
         private final KeyLookup equalIds;
@@ -222,19 +222,19 @@ public final class MigrationWriter {
 
         Incoming(WriteUnit unit, Target into) {
             primary = unit.primary();
-            view = unit.snapshot();
+            snapshot = unit.snapshot();
             changes = unit.changes();
-            this.target = view.catalog()
+            this.target = snapshot.catalog()
                     .find(into.namespace())
                     .filter(found -> found.uuid().equals(into.uuid()))
                     .orElseThrow(() ->
                             NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", into.namespace()));
             this.range = into.range();
-            equalIds = view.lookup(target.idIndex());
+            equalIds = snapshot.lookup(target.idIndex());
         }
 
         private Optional<RawDocument> present(RecordId id) {
-            return now.computeIfAbsent(id, asked -> view.document(target, asked));
+            return now.computeIfAbsent(id, asked -> snapshot.document(target, asked));
         }
 
         /** Returns false, and leaves the batch unusable, unless all documents are new and fit in one proposal. */
@@ -354,7 +354,7 @@ public final class MigrationWriter {
 
         private void storeNew(CollectionEntry collection, RawDocument row) {
             KeyString id = KeyString.of(row.get("_id"));
-            Optional<StoredRecord> had = Lookup.byId(view, collection, id);
+            Optional<StoredRecord> had = Lookup.byId(snapshot, collection, id);
             if (had.isPresent()) {
                 RawDocument before = had.get().document();
                 List<DocumentKeys> keys = units.indexer().keys(collection, row);
@@ -366,7 +366,7 @@ public final class MigrationWriter {
         }
 
         void store(Alongside alongside) {
-            storeNew(view.catalog().get(alongside.namespace()), alongside.document());
+            storeNew(snapshot.catalog().get(alongside.namespace()), alongside.document());
         }
 
         void lock(LockSet locks, Operation operation) {

@@ -8,7 +8,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.lock.LockSet;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.PendingCommit;
 import io.ostraka.node.write.WriteLimits;
@@ -80,9 +80,15 @@ public final class OrphanDeleter {
             BitSet locked = tryLock(unit.locks(), seen, ids);
             ChangeList changes = unit.changes();
             changes.expect(ids.size() * ENCODED_BYTES);
-            View view = unit.snapshot();
+            Snapshot snapshot = unit.snapshot();
             Examined examined = evaluate(
-                    view, view.catalog().byIdent(seen.ident()).orElseThrow(), range, ids, locked, purge, changes);
+                    snapshot,
+                    snapshot.catalog().byIdent(seen.ident()).orElseThrow(),
+                    range,
+                    ids,
+                    locked,
+                    purge,
+                    changes);
             int deleted = changes.documents();
             PendingCommit commit = deleted == 0 ? PendingCommit.NOTHING : unit.commitAsync(operation);
             return new Deletion(examined.records(), examined.bytes(), () -> {
@@ -102,7 +108,7 @@ public final class OrphanDeleter {
     }
 
     private Examined evaluate(
-            View view,
+            Snapshot snapshot,
             CollectionEntry collection,
             KeyRange range,
             List<RecordId> ids,
@@ -119,7 +125,7 @@ public final class OrphanDeleter {
                 records++) {
             RecordId id = ids.get(records);
             RawDocument document =
-                    locked.get(records) ? read(view, collection, id, purge).orElse(null) : null;
+                    locked.get(records) ? read(snapshot, collection, id, purge).orElse(null) : null;
             if (document != null && isOrphan(collection, range, document)) {
                 changes.delete(collection, id, document, units.indexer().keys(collection, document), false);
                 changes.encodeAhead();
@@ -132,15 +138,15 @@ public final class OrphanDeleter {
     }
 
     private static Optional<RawDocument> read(
-            View view, CollectionEntry collection, RecordId id, Optional<Purge> purge) {
+            Snapshot snapshot, CollectionEntry collection, RecordId id, Optional<Purge> purge) {
         if (purge.isEmpty()) {
-            return view.document(collection, id); // Caches it for the apply thread's undo record.
+            return snapshot.document(collection, id); // Caches it for the apply thread's undo record.
         }
         return purge.get()
                 .scan()
-                .map(scan -> scan.document(view, id))
+                .map(scan -> scan.document(snapshot, id))
                 .orElseGet(() -> Optional.ofNullable(
-                                view.store().stored(Family.RECORDS, new RecordStore(collection.ident()).key(id)))
+                                snapshot.store().stored(Family.RECORDS, new RecordStore(collection.ident()).key(id)))
                         .map(RawDocument::of));
     }
 

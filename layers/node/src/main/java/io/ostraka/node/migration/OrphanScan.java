@@ -5,8 +5,8 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.RecordWatch;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -23,7 +23,7 @@ public final class OrphanScan implements AutoCloseable {
     private static final long BUFFER_BYTES = 8 << 20;
     private static final int RECORD_OVERHEAD_BYTES = 128;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionEntry collection;
     private final SequencedMap<RecordId, RawDocument> buffer = new LinkedHashMap<>();
     private RecordSpan unread;
@@ -31,11 +31,11 @@ public final class OrphanScan implements AutoCloseable {
     private long bytesRead;
     private boolean ended;
 
-    public OrphanScan(Views views, CollectionEntry collection, RecordSpan span) {
-        this.views = views;
+    public OrphanScan(Snapshots snapshots, CollectionEntry collection, RecordSpan span) {
+        this.snapshots = snapshots;
         this.collection = collection;
         unread = span;
-        watch = views.watchRecords(collection);
+        watch = snapshots.watchRecords(collection);
     }
 
     /** Returns the next records without consuming them; none at the end. */
@@ -48,10 +48,10 @@ public final class OrphanScan implements AutoCloseable {
 
     private void refill() {
         watch.close();
-        watch = views.watchRecords(collection);
+        watch = snapshots.watchRecords(collection);
         bytesRead = 0;
-        try (View view = views.open();
-                RecordCursor records = view.stored(collection).bulkScan(unread)) {
+        try (Snapshot snapshot = snapshots.open();
+                RecordCursor records = snapshot.stored(collection).bulkScan(unread)) {
             while (bytesRead < BUFFER_BYTES && records.next()) {
                 RecordId id = records.id();
                 RawDocument document = records.document();
@@ -66,8 +66,8 @@ public final class OrphanScan implements AutoCloseable {
     }
 
     /** Returns the current version of a peeked record. The caller locked it before opening the snapshot. */
-    Optional<RawDocument> document(View view, RecordId id) {
-        return watch.hasChanged(id.number()) ? view.document(collection, id) : Optional.ofNullable(buffer.get(id));
+    Optional<RawDocument> document(Snapshot snapshot, RecordId id) {
+        return watch.hasChanged(id.number()) ? snapshot.document(collection, id) : Optional.ofNullable(buffer.get(id));
     }
 
     public void consume(int records) {

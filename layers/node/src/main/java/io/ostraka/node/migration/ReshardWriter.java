@@ -13,7 +13,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.LatestSnapshot;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.PrimaryState;
@@ -132,7 +132,7 @@ public final class ReshardWriter {
             return ids;
         }
         try (LatestSnapshot snapshot = units.newSnapshot()) {
-            View view = snapshot.get();
+            Snapshot view = snapshot.get();
             CollectionEntry target = view.catalog().get(stream.target);
             try (KeyLookup equal = view.lookup(target.idIndex())) {
                 return ids.stream()
@@ -148,7 +148,7 @@ public final class ReshardWriter {
     }
 
     /** Allocates a RecordId for this donor. */
-    private RecordId next(View view, CollectionEntry target, RawDocument document) {
+    private RecordId next(Snapshot view, CollectionEntry target, RawDocument document) {
         if (last < 0) {
             last = view.highestNumber(target) / stream.donors;
         }
@@ -158,7 +158,7 @@ public final class ReshardWriter {
 
     /** The state of one batch. */
     private final class Batch {
-        private final View view;
+        private final Snapshot view;
         private final WriteUnit unit;
         private final PrimaryState primary;
         private final CollectionEntry target;

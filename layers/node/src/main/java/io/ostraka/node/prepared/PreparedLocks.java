@@ -6,7 +6,7 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -27,11 +27,11 @@ public final class PreparedLocks {
     private final CompletableFuture<Void> inheritedDecided;
 
     /** Reacquires the locks of transactions that earlier primaries prepared, before any other write can run. */
-    public PreparedLocks(LockTables tables, View view) {
+    public PreparedLocks(LockTables tables, Snapshot snapshot) {
         this.tables = tables;
-        int highest = view.catalog().highestIdent();
-        for (PreparedTransaction transaction : view.prepared()) {
-            PreparedRecord record = PreparedRecord.read(view, transaction);
+        int highest = snapshot.catalog().highestIdent();
+        for (PreparedTransaction transaction : snapshot.prepared()) {
+            PreparedRecord record = PreparedRecord.read(snapshot, transaction);
             LockSet locks = LockRecord.take(tables, record.locks());
             locks.eachDocument((collection, id) -> highestRecords.merge(collection, id.number(), Math::max));
             highest = Math.max(highest, record.highestIdent());

@@ -5,8 +5,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.change.Change;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonTimestamp;
@@ -21,12 +21,12 @@ public final class PreparedReads {
     private PreparedReads() {}
 
     /** Waits until the transactions within a scope that were prepared up to a time are decided and applied. */
-    public static void await(Views views, long time, ReadScope scope, Operation operation) {
-        if (views.prepared().isEmpty()) {
+    public static void await(Snapshots snapshots, long time, ReadScope scope, Operation operation) {
+        if (snapshots.prepared().isEmpty()) {
             return;
         }
         List<PreparedTransaction> needed;
-        try (View view = views.open()) {
+        try (Snapshot view = snapshots.open()) {
             needed = view.prepared().stream()
                     .filter(each -> Long.compareUnsigned(each.time(), time) <= 0 && scope.meets(each, view))
                     .toList();
@@ -39,7 +39,7 @@ public final class PreparedReads {
      * empty if it is still undecided.
      */
     public static Optional<List<Change>> resolve(
-            View snapshot, PreparedTransaction transaction, long time, ReadScope scope, Operation operation) {
+            Snapshot snapshot, PreparedTransaction transaction, long time, ReadScope scope, Operation operation) {
         if (!transaction.decided().isDone() && !scope.meets(transaction, snapshot)) {
             return Optional.empty();
         }

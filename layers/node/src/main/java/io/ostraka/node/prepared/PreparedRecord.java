@@ -7,7 +7,7 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.layout.StoredRecord;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.StoredKey;
@@ -28,13 +28,13 @@ import org.jspecify.annotations.NullMarked;
  * <pre>{ _id: { lsid, txnNumber }, highestIdent, locks, changes, patchedBytes?, coordinator?, written: { ns: uuid }, prepareTime }</pre>
  */
 @NullMarked
-public record PreparedRecord(View view, RawDocument document) {
+public record PreparedRecord(Snapshot snapshot, RawDocument document) {
     private static final int MAX_EXAMINED_BYTES = 1 << 20;
 
-    public static PreparedRecord read(View view, PreparedTransaction transaction) {
+    public static PreparedRecord read(Snapshot snapshot, PreparedTransaction transaction) {
         return new PreparedRecord(
-                view,
-                view.document(view.catalog().get(PreparedRows.PREPARED), transaction.record())
+                snapshot,
+                snapshot.document(snapshot.catalog().get(PreparedRows.PREPARED), transaction.record())
                         .orElseThrow());
     }
 
@@ -74,7 +74,9 @@ public record PreparedRecord(View view, RawDocument document) {
                 changes.set(
                         at,
                         patch.applyTo(
-                                own != null ? own.toByteArray() : view.store().stored(Family.RECORDS, key.bytes())));
+                                own != null
+                                        ? own.toByteArray()
+                                        : snapshot.store().stored(Family.RECORDS, key.bytes())));
             }
             if (changes.get(at) instanceof Change.PutRecord put) {
                 written.put(key(put.collection(), put.id()), put.document());
@@ -92,7 +94,7 @@ public record PreparedRecord(View view, RawDocument document) {
         RawCursor count = document.find(field);
         return IntStream.range(0, count.isNumber() ? count.int32() : 0)
                 .mapToObj(part -> PreparedRows.find(
-                                view,
+                                snapshot,
                                 PreparedRows.PARTS,
                                 PreparedRows.partId(document.find("_id").document(), field, part))
                         .orElseThrow())

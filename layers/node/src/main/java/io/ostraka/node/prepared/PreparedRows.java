@@ -7,7 +7,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -31,10 +31,10 @@ public final class PreparedRows {
 
     private PreparedRows() {}
 
-    public static Optional<StoredRecord> find(View view, Namespace namespace, RawDocument id) {
-        return view.catalog()
+    public static Optional<StoredRecord> find(Snapshot snapshot, Namespace namespace, RawDocument id) {
+        return snapshot.catalog()
                 .find(namespace)
-                .flatMap(collection -> Lookup.byId(view, collection, KeyString.of(id.toBson())));
+                .flatMap(collection -> Lookup.byId(snapshot, collection, KeyString.of(id.toBson())));
     }
 
     public static RawDocument partId(RawDocument transaction, String field, int part) {

@@ -9,7 +9,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
@@ -51,7 +51,7 @@ public record ReadScope(Predicate<Namespace> collections, Predicate<RawDocument>
     }
 
     /** Whether a prepared transaction of a snapshot changes a document from or to one of this scope. */
-    boolean meets(PreparedTransaction transaction, View snapshot) {
+    boolean meets(PreparedTransaction transaction, Snapshot snapshot) {
         if (!transaction.wroteAny(collections)) {
             return false;
         }
@@ -67,7 +67,7 @@ public record ReadScope(Predicate<Namespace> collections, Predicate<RawDocument>
                 });
     }
 
-    private boolean meets(View snapshot, int ident, RecordId id, Optional<RawDocument> after) {
+    private boolean meets(Snapshot snapshot, int ident, RecordId id, Optional<RawDocument> after) {
         CollectionEntry collection = snapshot.catalog().byIdent(ident).orElse(null);
         try {
             // A time series matches by a rewritten filter.

@@ -11,8 +11,8 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
@@ -55,7 +55,7 @@ public final class SealScheduler implements Task.Step {
     }
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final BackgroundScheduler background;
     private final BooleanSupplier enabled;
@@ -64,12 +64,12 @@ public final class SealScheduler implements Task.Step {
 
     public SealScheduler(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             PlacementGuard guard,
             BackgroundScheduler background,
             BooleanSupplier enabled) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.background = background;
         this.enabled = enabled;
@@ -77,9 +77,9 @@ public final class SealScheduler implements Task.Step {
 
     @Override
     public Trigger run(Operation operation) {
-        long seen = views.progress().catalogChanges();
-        if (views.catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
-            return Trigger.on(views.progress().catalogChangeAfter(seen));
+        long seen = snapshots.progress().catalogChanges();
+        if (snapshots.catalog().all(CollectionTrait.TIME_SERIES).isEmpty()) {
+            return Trigger.on(snapshots.progress().catalogChangeAfter(seen));
         }
         poll(operation);
         Deadline nextPoll = Deadline.in(background.clock(), POLL_INTERVAL.toMillis());
@@ -93,13 +93,13 @@ public final class SealScheduler implements Task.Step {
 
     private void poll(Operation operation) {
         long now = background.clock().nanos();
-        try (View view = views.open()) {
-            states.keySet().removeIf(ident -> view.catalog().byIdent(ident).isEmpty());
-            for (CollectionEntry series : view.catalog().all(CollectionTrait.TIME_SERIES)) {
+        try (Snapshot snapshot = snapshots.open()) {
+            states.keySet().removeIf(ident -> snapshot.catalog().byIdent(ident).isEmpty());
+            for (CollectionEntry series : snapshot.catalog().all(CollectionTrait.TIME_SERIES)) {
                 State state = states.computeIfAbsent(series.ident(), _ -> new State(now));
-                Contents contents = new Contents(view.totals(series), view.highestNumber(series), series);
+                Contents contents = new Contents(snapshot.totals(series), snapshot.highestNumber(series), series);
                 boolean worthwhile = contents.totals().documents() >= MIN_DOCUMENTS
-                        || view.store().isSealed(series.ident());
+                        || snapshot.store().isSealed(series.ident());
                 boolean changed = !contents.equals(state.sealed) || !series.isInSeriesOrder();
                 boolean due = now - state.earliestNanos >= (contents.equals(state.polled) ? 0 : MAX_DELAY.toNanos());
                 if (state.pass == null && worthwhile && changed && due) {

@@ -10,7 +10,7 @@ import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.LatestSnapshot;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.WriteLimits;
@@ -60,7 +60,7 @@ final class SeriesConverter {
         }
     }
 
-    private Optional<CollectionEntry> convertible(View view, CollectionEntry series) {
+    private Optional<CollectionEntry> convertible(Snapshot view, CollectionEntry series) {
         return view.find(series.namespace())
                 .filter(entry -> entry.ident() == series.ident()
                         && !entry.isInSeriesOrder()
@@ -71,7 +71,7 @@ final class SeriesConverter {
                                 .noneMatch(tasks -> lists(view, tasks, entry)));
     }
 
-    private static boolean lists(View view, CollectionEntry tasks, CollectionEntry series) {
+    private static boolean lists(Snapshot view, CollectionEntry tasks, CollectionEntry series) {
         BsonString name = new BsonString(series.namespace().toString());
         try (RecordCursor rows = view.stored(tasks).scan()) {
             while (rows.next()) {

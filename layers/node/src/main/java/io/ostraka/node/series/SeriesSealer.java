@@ -10,7 +10,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.Family;
@@ -70,12 +70,12 @@ public final class SeriesSealer {
         try (WriteUnit unit = units.begin()) {
             unit.locks().collection(series.namespace(), false, operation);
             excludeOtherSeals(series, unit.locks(), operation);
-            View view = unit.snapshot();
-            Optional<IndexStore> store = current(view.catalog()).flatMap(this::nextStore);
+            Snapshot snapshot = unit.snapshot();
+            Optional<IndexStore> store = current(snapshot.catalog()).flatMap(this::nextStore);
             if (store.isEmpty()) {
                 return false;
             }
-            plan(view, store.get()).ifPresent(seal -> unit.changes().seal(series, seal));
+            plan(snapshot, store.get()).ifPresent(seal -> unit.changes().seal(series, seal));
             unit.commit(operation);
             return true;
         }
@@ -117,12 +117,12 @@ public final class SeriesSealer {
                 .findFirst();
     }
 
-    private Optional<Seal> plan(View view, IndexStore store) {
-        if (!SealPlanner.isPrepared(view.store(), store.ident())) {
+    private Optional<Seal> plan(Snapshot snapshot, IndexStore store) {
+        if (!SealPlanner.isPrepared(snapshot.store(), store.ident())) {
             return Optional.of(new Seal(store, List.of()));
         }
-        SealPlanner.Step step =
-                SealPlanner.plan(view.store(), store, positions.getOrDefault(store.ident(), store.start()), thorough);
+        SealPlanner.Step step = SealPlanner.plan(
+                snapshot.store(), store, positions.getOrDefault(store.ident(), store.start()), thorough);
         skipped += step.skipped();
         step.next().ifPresentOrElse(next -> positions.put(store.ident(), next), () -> finished.add(store.ident()));
         return Optional.of(step.seal()).filter(seal -> !seal.segments().isEmpty());

@@ -10,7 +10,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.LatestSnapshot;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionCache.Stored;
 import io.ostraka.node.write.SessionRecord;
@@ -40,7 +40,7 @@ public final class HeldSession implements AutoCloseable {
     /** Twice what a full batch can fill. Only a client that reuses a txnNumber for further statement IDs reaches it. */
     private static final int MAX_PARTS = 200_000;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final PrimaryState primary;
     private final LockSet lock;
@@ -72,7 +72,7 @@ public final class HeldSession implements AutoCloseable {
      * @param record the record of the command's txnNumber
      */
     HeldSession(
-            Views views,
+            Snapshots snapshots,
             Clock clock,
             PrimaryState primary,
             LockSet lock,
@@ -81,7 +81,7 @@ public final class HeldSession implements AutoCloseable {
             Optional<Stored> stored,
             SessionRecord record,
             OverflowResults overflow) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.clock = clock;
         this.primary = primary;
         this.lock = lock;
@@ -185,7 +185,7 @@ public final class HeldSession implements AutoCloseable {
             indexed.addAll(moved);
             record = ResultParts.append(unit, record);
         }
-        stored = Optional.of(put(views, unit, collection, stored, record));
+        stored = Optional.of(put(snapshots, unit, collection, stored, record));
         unsettled++;
         unit.changes().completion().onRefused(() -> {
             record = before;
@@ -203,14 +203,18 @@ public final class HeldSession implements AutoCloseable {
 
     /** Replaces a session's stored record and removes the overflow results of older txnNumbers. */
     static Stored put(
-            Views views, WriteUnit unit, CollectionEntry collection, Optional<Stored> stored, SessionRecord record) {
+            Snapshots snapshots,
+            WriteUnit unit,
+            CollectionEntry collection,
+            Optional<Stored> stored,
+            SessionRecord record) {
         RawDocument raw = record.toRaw();
         if (stored.isEmpty()) {
             return new Stored(unit.insertInternal(collection, raw), raw, record);
         }
         SessionRecord had = stored.get().record();
         if (had.parts() > 0 && (had.number() != record.number() || record.parts() == 0)) {
-            ResultParts.drop(views, unit, had);
+            ResultParts.drop(snapshots, unit, had);
         }
         unit.changes()
                 .replaceInternal(collection, stored.get().id(), stored.get().raw(), raw);

@@ -2,8 +2,8 @@ package io.ostraka.node.session;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.CheckedMode;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.PartIndexCache;
 import io.ostraka.node.write.PartIndexCache.Span;
 import io.ostraka.node.write.SessionRecord;
@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 final class OverflowResults {
     private static final int MAX_LOADED_BYTES = 1 << 20;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final SessionRecord record;
     private final List<Span> index;
 
@@ -28,8 +28,8 @@ final class OverflowResults {
     private StatementResults loaded = new StatementResults();
     private long loadedBytes;
 
-    OverflowResults(Views views, PartIndexCache cache, SessionRecord record) {
-        this.views = views;
+    OverflowResults(Snapshots snapshots, PartIndexCache cache, SessionRecord record) {
+        this.snapshots = snapshots;
         this.record = record;
         List<Span> spans = record.parts() == 0 ? List.of() : cache.get(record);
         if (CheckedMode.ENABLED && !spans.isEmpty()) {
@@ -111,8 +111,8 @@ final class OverflowResults {
     }
 
     private List<Run> read(int part) {
-        try (View view = views.open()) {
-            return ResultParts.read(view, record, part);
+        try (Snapshot snapshot = snapshots.open()) {
+            return ResultParts.read(snapshot, record, part);
         }
     }
 }

@@ -6,8 +6,8 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.SessionRecord.Run;
@@ -31,8 +31,8 @@ public final class ResultParts {
     private ResultParts() {}
 
     /** Reads a part from a snapshot that has the record. */
-    public static List<Run> read(View view, SessionRecord record, int part) {
-        return find(view, record, part)
+    public static List<Run> read(Snapshot snapshot, SessionRecord record, int part) {
+        return find(snapshot, record, part)
                 .map(found -> SessionRecord.runs(found.document().find("stmts")))
                 .orElse(List.of());
     }
@@ -57,20 +57,22 @@ public final class ResultParts {
         return record.withResults(count, List.of());
     }
 
-    static void drop(Views views, WriteUnit unit, SessionRecord record) {
+    static void drop(Snapshots snapshots, WriteUnit unit, SessionRecord record) {
         unit.primary().partIndexes().remove(record);
-        try (View view = views.open()) {
-            CollectionEntry collection = view.catalog().get(ReservedCollections.TRANSACTION_PARTS);
+        try (Snapshot snapshot = snapshots.open()) {
+            CollectionEntry collection = snapshot.catalog().get(ReservedCollections.TRANSACTION_PARTS);
             for (int part = 0; part < record.parts(); part++) {
-                find(view, record, part)
+                find(snapshot, record, part)
                         .ifPresent(found -> unit.deleteInternal(collection, found.id(), found.document()));
             }
         }
     }
 
-    private static Optional<StoredRecord> find(View view, SessionRecord record, int part) {
+    private static Optional<StoredRecord> find(Snapshot snapshot, SessionRecord record, int part) {
         return Lookup.byId(
-                view, view.catalog().get(ReservedCollections.TRANSACTION_PARTS), KeyString.of(id(record, part)));
+                snapshot,
+                snapshot.catalog().get(ReservedCollections.TRANSACTION_PARTS),
+                KeyString.of(id(record, part)));
     }
 
     private static BsonDocument id(SessionRecord record, int part) {

@@ -20,8 +20,8 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionCache;
 import io.ostraka.node.write.SessionRecord;
@@ -51,14 +51,15 @@ public final class SessionWriter {
     }
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionWriter collections;
     private final Clock clock;
     private final Listener listener;
 
-    public SessionWriter(WriteUnits units, Views views, CollectionWriter collections, Clock clock, Listener listener) {
+    public SessionWriter(
+            WriteUnits units, Snapshots snapshots, CollectionWriter collections, Clock clock, Listener listener) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.collections = collections;
         this.clock = clock;
         this.listener = listener;
@@ -126,10 +127,10 @@ public final class SessionWriter {
     }
 
     private HeldSession load(PrimaryState primary, LockSet lock, RawDocument lsid, long number, Operation operation) {
-        LatestSnapshot present = new LatestSnapshot(views);
+        LatestSnapshot present = new LatestSnapshot(snapshots);
         boolean held = false;
         try {
-            CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+            CollectionEntry collection = snapshots.catalog().get(TRANSACTIONS);
             Optional<SessionCache.Stored> cached = primary.sessions().take(lsid);
             if (cached.isPresent() && CheckedMode.samples(number)) {
                 checkCached(primary, cached.get(), stored(collection, lsid));
@@ -153,7 +154,7 @@ public final class SessionWriter {
                     .ifPresent(attempt -> primary.attempts().check(lsid, attempt));
             listener.started(lsid, number);
             HeldSession session = new HeldSession(
-                    views, clock, primary, lock, present, collection, stored, record, overflow(primary, record));
+                    snapshots, clock, primary, lock, present, collection, stored, record, overflow(primary, record));
             held = true;
             return session;
         } finally {
@@ -165,7 +166,7 @@ public final class SessionWriter {
     }
 
     private OverflowResults overflow(PrimaryState primary, SessionRecord record) {
-        return new OverflowResults(views, primary.partIndexes(), record);
+        return new OverflowResults(snapshots, primary.partIndexes(), record);
     }
 
     /**
@@ -174,26 +175,26 @@ public final class SessionWriter {
      * @param changed the changed collections
      */
     public void commit(WriteUnit unit, RawDocument lsid, long number, Set<UUID> changed) {
-        CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+        CollectionEntry collection = snapshots.catalog().get(TRANSACTIONS);
         forgetCached(unit.primary(), lsid);
         Optional<SessionCache.Stored> stored = stored(collection, lsid);
         if (stored.isEmpty() || stored.get().record().number() <= number) {
             SessionRecord record = new SessionRecord(lsid, number, clock.wallMillis(), changed, 0, List.of(), true);
-            var _ = HeldSession.put(views, unit, collection, stored, record);
+            var _ = HeldSession.put(snapshots, unit, collection, stored, record);
         }
     }
 
     /** Returns a session's current record. */
     public Optional<SessionRecord> find(RawDocument lsid) {
-        try (View view = views.open()) {
-            return find(view, lsid);
+        try (Snapshot snapshot = snapshots.open()) {
+            return find(snapshot, lsid);
         }
     }
 
     /** Creates the session collections if needed. Must be called before taking locks. */
     public void prepare(Operation operation) {
         for (Namespace namespace : List.of(TRANSACTIONS, TRANSACTION_PARTS)) {
-            if (views.catalog().find(namespace).isEmpty()) {
+            if (snapshots.catalog().find(namespace).isEmpty()) {
                 // The client's shard version does not apply to these collections.
                 Operation own = Operation.ofProcess("sessions", namespace.database(), operation.deadline());
                 collections.createImplicitly(namespace, own);
@@ -215,13 +216,14 @@ public final class SessionWriter {
     }
 
     private Optional<SessionCache.Stored> stored(CollectionEntry collection, RawDocument lsid) {
-        try (View view = views.open()) {
-            return stored(view, collection, lsid);
+        try (Snapshot snapshot = snapshots.open()) {
+            return stored(snapshot, collection, lsid);
         }
     }
 
-    private static Optional<SessionCache.Stored> stored(View view, CollectionEntry collection, RawDocument lsid) {
-        return Lookup.byId(view, collection, id(lsid))
+    private static Optional<SessionCache.Stored> stored(
+            Snapshot snapshot, CollectionEntry collection, RawDocument lsid) {
+        return Lookup.byId(snapshot, collection, id(lsid))
                 .map(found -> SessionCache.Stored.read(found.id(), found.document()));
     }
 
@@ -249,8 +251,8 @@ public final class SessionWriter {
 
     /** Needs no lock, because a stored txnNumber never decreases. Otherwise a merge would wait for each busy session in turn. */
     private boolean isSuperseded(SessionRecord record) {
-        try (View view = views.open()) {
-            return find(view, record.lsid())
+        try (Snapshot snapshot = snapshots.open()) {
+            return find(snapshot, record.lsid())
                     .filter(stored -> stored.number() > record.number())
                     .isPresent();
         }
@@ -268,7 +270,7 @@ public final class SessionWriter {
             records.subList(1, records.size())
                     .forEach(record -> (seen.add(record.lsid()) && locks.trySession(record.lsid()) ? locked : skipped)
                             .add(record));
-            CollectionEntry collection = views.catalog().get(TRANSACTIONS);
+            CollectionEntry collection = snapshots.catalog().get(TRANSACTIONS);
 
             for (SessionRecord record : locked) {
                 if (unit.changes().bytes() >= MERGE_BATCH_BYTES) {
@@ -286,7 +288,7 @@ public final class SessionWriter {
                     if (next.isFull()) {
                         next = ResultParts.append(unit, next);
                     }
-                    var _ = HeldSession.put(views, unit, collection, stored, next);
+                    var _ = HeldSession.put(snapshots, unit, collection, stored, next);
                 }
             }
             unit.commit(operation);
@@ -319,9 +321,9 @@ public final class SessionWriter {
     }
 
     /** Reads a session's record from a snapshot. */
-    public Optional<SessionRecord> find(View view, RawDocument lsid) {
-        return view.find(TRANSACTIONS)
-                .flatMap(collection -> Lookup.byId(view, collection, id(lsid)))
+    public Optional<SessionRecord> find(Snapshot snapshot, RawDocument lsid) {
+        return snapshot.find(TRANSACTIONS)
+                .flatMap(collection -> Lookup.byId(snapshot, collection, id(lsid)))
                 .map(found -> SessionRecord.of(found.document()));
     }
 
@@ -333,7 +335,7 @@ public final class SessionWriter {
      * @return the number deleted
      */
     public int forget(List<RawDocument> lsids, long before, Operation operation) {
-        Optional<CollectionEntry> collection = views.catalog().find(TRANSACTIONS);
+        Optional<CollectionEntry> collection = snapshots.catalog().find(TRANSACTIONS);
         if (collection.isEmpty()) {
             return 0;
         }
@@ -349,7 +351,7 @@ public final class SessionWriter {
                     forgetCached(primary, lsid);
                     SessionRecord record = stored.get().record();
                     if (record.wallMillis() < before) {
-                        ResultParts.drop(views, unit, record);
+                        ResultParts.drop(snapshots, unit, record);
                         unit.deleteInternal(
                                 collection.get(),
                                 stored.get().id(),

@@ -9,8 +9,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.prepared.PreparedRows;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
@@ -43,15 +43,19 @@ public final class CommitDecisions {
     public record Outcome(boolean committed, Optional<Decision> undelivered) {}
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Transactions transactions;
     private final TransactionEnds ends;
     private final PreparedWriter writer;
 
     CommitDecisions(
-            WriteUnits units, Views views, Transactions transactions, TransactionEnds ends, PreparedWriter writer) {
+            WriteUnits units,
+            Snapshots snapshots,
+            Transactions transactions,
+            TransactionEnds ends,
+            PreparedWriter writer) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.transactions = transactions;
         this.ends = ends;
         this.writer = writer;
@@ -97,8 +101,8 @@ public final class CommitDecisions {
             session.unit().commitNotBefore(lastPrepare);
             ends.commitChanges(session, transaction);
         }
-        try (View view = views.open()) {
-            return read(view, record)
+        try (Snapshot snapshot = snapshots.open()) {
+            return read(snapshot, record)
                     .map(stored -> Decision.parse(record, stored))
                     .filter(decision -> decision.id().equals(id))
                     .orElseThrow(id::notFound);
@@ -108,12 +112,12 @@ public final class CommitDecisions {
     /** Returns a transaction's outcome, after making sure that it can no longer change. */
     public Outcome abortUnlessCommitted(TransactionId id, Operation operation) {
         try (LockedSession session = new LockedSession(units, id, operation);
-                View view = views.open()) {
+                Snapshot snapshot = snapshots.open()) {
             if (session.prepared().isPresent()) {
                 throw ErrorCode.PREPARED_TRANSACTION_IN_PROGRESS.because(
                         "Another shard coordinates this transaction. Use its latest recoveryToken.");
             }
-            Optional<Decision> decision = PreparedRows.find(view, PreparedRows.COORDINATORS, id.toRaw())
+            Optional<Decision> decision = PreparedRows.find(snapshot, PreparedRows.COORDINATORS, id.toRaw())
                     .map(found -> Decision.parse(found.id(), found.document()));
             if (decision.isPresent() || transactions.isCommitted(id)) {
                 return new Outcome(true, decision);
@@ -126,9 +130,9 @@ public final class CommitDecisions {
 
     public List<Decision> all() {
         List<Decision> all = new ArrayList<>();
-        try (View view = views.open()) {
-            view.find(PreparedRows.COORDINATORS).ifPresent(collection -> {
-                try (RecordCursor rows = view.stored(collection).scan()) {
+        try (Snapshot snapshot = snapshots.open()) {
+            snapshot.find(PreparedRows.COORDINATORS).ifPresent(collection -> {
+                try (RecordCursor rows = snapshot.stored(collection).scan()) {
                     while (rows.next()) {
                         all.add(Decision.parse(rows.id(), rows.document()));
                     }
@@ -143,10 +147,10 @@ public final class CommitDecisions {
         for (int from = 0; from < decisions.size(); from += WriteLimits.PROPOSAL_DOCUMENTS) {
             try (WriteUnit unit = units.begin()) {
                 operation.checkAlive();
-                View view = unit.snapshot();
+                Snapshot snapshot = unit.snapshot();
                 for (Decision decision :
                         decisions.subList(from, Math.min(decisions.size(), from + WriteLimits.PROPOSAL_DOCUMENTS))) {
-                    read(view, decision.record())
+                    read(snapshot, decision.record())
                             .ifPresent(stored ->
                                     PreparedWriter.delete(unit, PreparedRows.COORDINATORS, decision.record(), stored));
                 }
@@ -155,7 +159,7 @@ public final class CommitDecisions {
         }
     }
 
-    private static Optional<RawDocument> read(View view, RecordId record) {
-        return view.document(view.catalog().get(PreparedRows.COORDINATORS), record);
+    private static Optional<RawDocument> read(Snapshot snapshot, RecordId record) {
+        return snapshot.document(snapshot.catalog().get(PreparedRows.COORDINATORS), record);
     }
 }

@@ -21,8 +21,8 @@ import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.GlobalIndexChanges;
@@ -45,7 +45,7 @@ public final class GlobalIndexWriter {
     private static final int SCAN_BYTES = 4 << 20;
     private static final Edit LOCK = Optional::of;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Indexer indexer;
     private final PlacementGuard guard;
     private final Transaction transaction;
@@ -53,8 +53,8 @@ public final class GlobalIndexWriter {
     private final TransactionWriter writer;
 
     public GlobalIndexWriter(
-            Views views, Indexer indexer, PlacementGuard guard, TransactionWriter writer, Operation operation) {
-        this.views = views;
+            Snapshots snapshots, Indexer indexer, PlacementGuard guard, TransactionWriter writer, Operation operation) {
+        this.snapshots = snapshots;
         this.indexer = indexer;
         this.guard = guard;
         transaction = writer.transaction();
@@ -83,7 +83,7 @@ public final class GlobalIndexWriter {
     /** Locks the entry even if it stays as it is, because a build may have written it since the snapshot. */
     private boolean write(CollectionEntry entries, EntryChanges.Kind kind, GlobalIndexEntry entry) {
         boolean removes = kind == EntryChanges.Kind.REMOVE;
-        StoredRecord stored = Lookup.byId(transaction.view(), entries, KeyString.of(entry.id()))
+        StoredRecord stored = Lookup.byId(transaction.snapshot(), entries, KeyString.of(entry.id()))
                 .orElse(null);
         if (stored == null) {
             if (removes) {
@@ -116,12 +116,12 @@ public final class GlobalIndexWriter {
                         new BsonDocument("msg", new BsonString("global index build")));
         long after = request.position().after();
         long last;
-        try (View now = views.open()) {
+        try (Snapshot now = snapshots.open()) {
             last = Math.min(request.position().last(), now.highestNumber(collection));
         }
         RecordId position = request.position().record();
         try (RecordCursor records = transaction
-                .view()
+                .snapshot()
                 .stored(collection)
                 .scan(RecordSpan.all(collection).after(position))) {
             boolean valid = records.next();
@@ -134,7 +134,7 @@ public final class GlobalIndexWriter {
                 RawDocument document = records.document();
                 // The writers of later records have added their entries.
                 boolean predates = id.number() <= last;
-                if (predates && View.owns(collection, document)) {
+                if (predates && Snapshot.owns(collection, document)) {
                     if (count == 0) {
                         // A conflict restarts the transaction with this document locked.
                         var _ = writer.edited(collection, id, document, LOCK, false);

@@ -7,7 +7,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.prepared.PreparedRows;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
@@ -28,14 +28,14 @@ public final class OutcomeCleaner {
     /** Deletes one batch of the outcomes recorded before a wall-clock time, and returns their number. */
     public int deleteBatch(long before, Operation operation) {
         try (WriteUnit unit = units.begin()) {
-            View view = unit.snapshot();
-            CollectionEntry outcomes = view.find(PreparedRows.DECIDED).orElse(null);
+            Snapshot snapshot = unit.snapshot();
+            CollectionEntry outcomes = snapshot.find(PreparedRows.DECIDED).orElse(null);
             if (outcomes == null) {
                 return 0;
             }
             int count = 0;
             try (RecordCursor records =
-                    view.stored(outcomes).scan(RecordSpan.all(outcomes).after(lastDeleted))) {
+                    snapshot.stored(outcomes).scan(RecordSpan.all(outcomes).after(lastDeleted))) {
                 while (count < WriteLimits.PROPOSAL_DOCUMENTS && records.next()) {
                     RawDocument outcome = records.document();
                     if (outcome.find("at").int64() >= before) {

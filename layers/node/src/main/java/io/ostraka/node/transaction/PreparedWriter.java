@@ -22,8 +22,8 @@ import io.ostraka.node.lock.LockRecord;
 import io.ostraka.node.prepared.PreparedRecord;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.WriteUnit;
@@ -41,13 +41,13 @@ import org.jspecify.annotations.NullMarked;
 /** Builds a participant's writes in two-phase commit. The caller holds the transaction's session. */
 @NullMarked
 final class PreparedWriter {
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final SessionWriter sessions;
     private final CollectionWriter collections;
 
-    PreparedWriter(Views views, Clock clock, SessionWriter sessions, CollectionWriter collections) {
-        this.views = views;
+    PreparedWriter(Snapshots snapshots, Clock clock, SessionWriter sessions, CollectionWriter collections) {
+        this.snapshots = snapshots;
         this.clock = clock;
         this.sessions = sessions;
         this.collections = collections;
@@ -56,7 +56,7 @@ final class PreparedWriter {
     /** Creates the missing collections. Call it before taking any lock. */
     void createCollections(Operation operation) {
         for (Namespace namespace : PreparedRows.ALL) {
-            if (views.catalog().find(namespace).isEmpty()) {
+            if (snapshots.catalog().find(namespace).isEmpty()) {
                 var _ = collections.createImplicitly(
                         namespace, Operation.ofProcess("transactions", namespace.database(), operation.deadline()));
             }
@@ -72,7 +72,7 @@ final class PreparedWriter {
         for (Change change : transaction.changes().soFar()) {
             // A read at the commit time, which precedes the commit's application here, must know these flags.
             if (change instanceof Change.OfCatalog(CatalogChange.AddMultikey flags)
-                    && views.catalog().byIdent(flags.ident()).isPresent()) {
+                    && snapshots.catalog().byIdent(flags.ident()).isPresent()) {
                 changes.catalog(flags);
             }
         }
@@ -124,8 +124,9 @@ final class PreparedWriter {
 
     private void checkOwnership(Transaction transaction) {
         boolean migrating = transaction.locks().anyShardKey((ident, key) -> {
-            Optional<CollectionEntry> known = transaction.view().catalog().byIdent(ident);
-            CollectionEntry now = views.catalog().byIdent(ident).or(() -> known).orElseThrow();
+            Optional<CollectionEntry> known = transaction.snapshot().catalog().byIdent(ident);
+            CollectionEntry now =
+                    snapshots.catalog().byIdent(ident).or(() -> known).orElseThrow();
             return DocumentOwnership.of(now, known.orElse(now), Optional.of(key)) != DocumentOwnership.OWNED;
         });
         if (migrating) {
@@ -136,7 +137,7 @@ final class PreparedWriter {
 
     /** Returns a prepared transaction, or throws NoSuchTransaction. */
     PreparedTransaction find(TransactionId id) {
-        return views.prepared().stream()
+        return snapshots.prepared().stream()
                 .filter(transaction -> transaction.id().equals(id))
                 .findFirst()
                 .orElseThrow(id::notFound);
@@ -147,8 +148,8 @@ final class PreparedWriter {
         ChangeList changes = unit.changes();
         PreparedTransaction transaction = find(id);
         BsonTimestamp prepareTime = new BsonTimestamp(transaction.time());
-        try (View view = views.open()) {
-            PreparedRecord record = PreparedRecord.read(view, transaction);
+        try (Snapshot snapshot = snapshots.open()) {
+            PreparedRecord record = PreparedRecord.read(snapshot, transaction);
             commitTime.ifPresent(time -> {
                 if (time.compareTo(prepareTime) < 0) {
                     throw ErrorCode.INVALID_OPTIONS.because(

@@ -19,7 +19,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.ChangeOverlay;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.PrimaryState;
@@ -63,7 +63,7 @@ public final class Transaction {
      *
      * @param commitsUpTo the latest commit time at which a transaction that is prepared in the view is visible
      */
-    public record Snapshot(View view, long time, long commitsUpTo) {}
+    public record ReadPoint(Snapshot snapshot, long time, long commitsUpTo) {}
 
     /** What a session remembers of its latest transaction. It outlives the transaction's data. */
     static final class Status {
@@ -92,7 +92,7 @@ public final class Transaction {
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
 
-    private final View base;
+    private final Snapshot base;
     private final Set<Namespace> locked = new HashSet<>();
     private final Set<Namespace> created = new HashSet<>();
     private final Set<DocumentId> touched = new HashSet<>();
@@ -100,7 +100,7 @@ public final class Transaction {
     private final MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
     private final GlobalIndexChanges entryChanges = new GlobalIndexChanges();
     private Overlay overlay = new Overlay();
-    private View view;
+    private Snapshot snapshot;
     private int overlaid;
     private volatile long activeNanos;
     private volatile boolean coordinating;
@@ -111,16 +111,16 @@ public final class Transaction {
     private Optional<RawDocument> relocated = Optional.empty();
 
     /** Starts a transaction. It takes over the unit, which collects its locks and changes until the commit. */
-    Transaction(WriteUnit unit, Snapshot snapshot, long startedNanos, Operation operation) {
+    Transaction(WriteUnit unit, ReadPoint start, long startedNanos, Operation operation) {
         this.unit = unit;
         id = TransactionId.of(operation);
         status = new Status(id.number());
         routing = ParticipantOptions.of(operation);
-        base = snapshot.view();
-        view = base.under(overlay, base.catalog());
-        snapshotTime = snapshot.time();
-        undecided = new ArrayList<>(snapshot.view().prepared());
-        commitsUpTo = snapshot.commitsUpTo();
+        base = start.snapshot();
+        snapshot = base.under(overlay, base.catalog());
+        snapshotTime = start.time();
+        undecided = new ArrayList<>(start.snapshot().prepared());
+        commitsUpTo = start.commitsUpTo();
         this.startedNanos = startedNanos;
         changes = unit.changes();
         if (ParticipantOptions.maintainsGlobalIndexes(operation)) {
@@ -216,20 +216,20 @@ public final class Transaction {
     }
 
     /** The snapshot, for documents that {@link #viewOf} has completed. */
-    View view() {
-        return view;
+    Snapshot snapshot() {
+        return snapshot;
     }
 
     /** Returns the snapshot once the prepared transactions within a scope are decided. */
-    View viewOf(ReadScope scope, Operation operation) {
+    Snapshot viewOf(ReadScope scope, Operation operation) {
         for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
-            PreparedReads.resolve(view, pending.next(), commitsUpTo, scope, operation)
+            PreparedReads.resolve(snapshot, pending.next(), commitsUpTo, scope, operation)
                     .ifPresent(committed -> {
                         overlay(committed);
                         pending.remove();
                     });
         }
-        return view;
+        return snapshot;
     }
 
     Status status() {
@@ -245,7 +245,7 @@ public final class Transaction {
     Map<Namespace, UUID> written() {
         Map<Namespace, UUID> all = new HashMap<>();
         for (Namespace namespace : locked) {
-            view.catalog().find(namespace).ifPresent(entry -> all.put(namespace, entry.uuid()));
+            snapshot.catalog().find(namespace).ifPresent(entry -> all.put(namespace, entry.uuid()));
         }
         return all;
     }
@@ -335,13 +335,13 @@ public final class Transaction {
     /** Hides all further changes from the cursors that are open now. */
     void isolateOpenCursors() {
         overlay = overlay.nextGeneration();
-        view = base.under(overlay, view.catalog());
+        snapshot = base.under(overlay, snapshot.catalog());
     }
 
     private void overlay(List<Change> added) {
-        Catalog catalog = ChangeOverlay.apply(added, overlay, view.catalog());
-        if (!catalog.equals(view.catalog())) {
-            view = view.with(catalog);
+        Catalog catalog = ChangeOverlay.apply(added, overlay, snapshot.catalog());
+        if (!catalog.equals(snapshot.catalog())) {
+            snapshot = snapshot.with(catalog);
         }
     }
 
@@ -361,7 +361,7 @@ public final class Transaction {
     /** Releases the snapshot, and the locks too if the new state is final. */
     synchronized void moveTo(State next) {
         status.state = next;
-        view.close();
+        snapshot.close();
         memory.close();
         if (next == State.COMMITTED || next == State.ABORTED) {
             unit.close();

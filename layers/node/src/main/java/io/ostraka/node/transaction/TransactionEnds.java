@@ -13,7 +13,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnits;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TransactionEnds {
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final Transactions transactions;
     private final SessionWriter sessions;
@@ -32,22 +32,22 @@ public final class TransactionEnds {
 
     public TransactionEnds(
             WriteUnits units,
-            Views views,
+            Snapshots snapshots,
             Clock clock,
             Transactions transactions,
             SessionWriter sessions,
             CollectionWriter collections) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.clock = clock;
         this.transactions = transactions;
         this.sessions = sessions;
-        writer = new PreparedWriter(views, clock, sessions, collections);
+        writer = new PreparedWriter(snapshots, clock, sessions, collections);
     }
 
     /** Returns the coordinator's side of two-phase commit. */
     public CommitDecisions decisions() {
-        return new CommitDecisions(units, views, transactions, this, writer);
+        return new CommitDecisions(units, snapshots, transactions, this, writer);
     }
 
     /** Delays the expiry of an internal transaction whose router is still running it. */
@@ -119,7 +119,7 @@ public final class TransactionEnds {
             long assumed = confirmSnapshot
                     ? transaction.snapshotTime()
                     : transaction.routing().map(ParticipantOptions::time).orElse(0L);
-            if (Long.compareUnsigned(views.time(), assumed) < 0) {
+            if (Long.compareUnsigned(snapshots.time(), assumed) < 0) {
                 session.confirmLeadership();
             }
             transactions.close(transaction, Transaction.State.COMMITTED);

@@ -23,9 +23,9 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.SnapshotPlacement;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.DocumentPreparer;
@@ -59,7 +59,7 @@ public final class TransactionWriter {
 
     private static final RawDocument INSERTED = new RawBuilder().put("n", 1).build();
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final WriteChecks checks;
     private final DocumentPreparer preparer;
     private final CollectionWriter collections;
@@ -68,14 +68,14 @@ public final class TransactionWriter {
     private final Operation operation;
 
     TransactionWriter(
-            Views views,
+            Snapshots snapshots,
             WriteChecks checks,
             DocumentPreparer preparer,
             CollectionWriter collections,
             SessionWriter sessions,
             Transaction transaction,
             Operation operation) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.checks = checks;
         this.preparer = preparer;
         this.collections = collections;
@@ -172,7 +172,7 @@ public final class TransactionWriter {
         if (found.isEmpty()) {
             checks.guard().checkImplicitCreate(operation, namespace);
             var _ = create(namespace, CollectionWriter.Definition.PLAIN);
-            return transaction.view().catalog().get(namespace);
+            return transaction.snapshot().catalog().get(namespace);
         }
         CollectionEntry collection = found.get();
         collection.checkIsCollection();
@@ -200,7 +200,7 @@ public final class TransactionWriter {
                 transaction.viewOf(scope, operation).find(namespace);
         if (transaction.routing().isPresent()) {
             SnapshotPlacement.check(
-                    operation, namespace, collection, views.catalog().find(namespace));
+                    operation, namespace, collection, snapshots.catalog().find(namespace));
         }
         checks.checkWrite(operation, namespace, collection);
         return collection;
@@ -212,7 +212,7 @@ public final class TransactionWriter {
             transaction.locks().collectionLate(collection.namespace(), false, operation);
             var _ = transaction.markLocked(collection.namespace());
         }
-        Optional<CollectionEntry> now = views.catalog().byIdent(collection.ident());
+        Optional<CollectionEntry> now = snapshots.catalog().byIdent(collection.ident());
         if (now.isEmpty() || !isSame(now.get(), collection)) {
             throw WRITE_CONFLICT.because(
                     "Write conflict during a transaction: collection %s was dropped, renamed or modified "
@@ -237,7 +237,7 @@ public final class TransactionWriter {
     }
 
     private void checkOwned(CollectionEntry collection, Optional<byte[]> shardKey) {
-        CollectionEntry now = views.catalog().byIdent(collection.ident()).orElse(collection);
+        CollectionEntry now = snapshots.catalog().byIdent(collection.ident()).orElse(collection);
         switch (DocumentOwnership.of(now, collection, shardKey)) {
             case OWNED -> {}
             case UNOWNED -> throw checks.guard().unowned(operation, now);
@@ -265,7 +265,7 @@ public final class TransactionWriter {
         try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
             unique.take(id, keys, before);
         }
-        try (View now = views.open()) {
+        try (Snapshot now = snapshots.open()) {
             for (int i = 0; i < keys.size(); i++) {
                 DocumentKeys each = keys.get(i);
                 Set<KeyString> kept =
@@ -288,13 +288,13 @@ public final class TransactionWriter {
     }
 
     /** Whether a document that this transaction has not written holds a key now. */
-    private boolean isTaken(View now, CollectionEntry collection, IndexEntry index, KeyString key) {
+    private boolean isTaken(Snapshot now, CollectionEntry collection, IndexEntry index, KeyString key) {
         try (KeyLookup equal = now.lookup(index)) {
             for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
                 RecordId id = equal.record();
                 boolean counts = !transaction.hasTouched(collection.ident(), id)
                         && now.document(collection, id)
-                                .filter(document -> View.owns(collection, document))
+                                .filter(document -> Snapshot.owns(collection, document))
                                 .isPresent();
                 if (counts) {
                     return true;
@@ -316,7 +316,7 @@ public final class TransactionWriter {
                 EditOutcome outcome = first(namespace, selection, edit, upsert);
                 if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
                     retryable.record(0, () -> result.apply(outcome));
-                    retryable.store(transaction.view().catalog().get(namespace));
+                    retryable.store(transaction.snapshot().catalog().get(namespace));
                 }
                 return outcome;
             }
@@ -340,7 +340,7 @@ public final class TransactionWriter {
             Namespace namespace, Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
         Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
         Optional<Row> row = collection.flatMap(entry -> {
-            try (Execution execution = selection.open(transaction.view(), entry)) {
+            try (Execution execution = selection.open(transaction.snapshot(), entry)) {
                 return Optional.ofNullable(execution.next());
             }
         });
@@ -363,7 +363,7 @@ public final class TransactionWriter {
 
     /** Whether a document belongs to another shard, and a router can insert it there. */
     private boolean relocates(CollectionEntry collection, RawDocument document) {
-        return transaction.routing().isPresent() && !View.owns(collection, document);
+        return transaction.routing().isPresent() && !Snapshot.owns(collection, document);
     }
 
     public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
@@ -375,10 +375,10 @@ public final class TransactionWriter {
         if (collection.isEmpty()) {
             return EditOutcome.NOTHING;
         }
-        // All before the first is edited: what an edit lays over the View must not be found again.
+        // All before the first is edited: what an edit lays over the snapshot must not be found again.
         TreeMap<RecordId, RawDocument> all = new TreeMap<>();
         long bytes = 0;
-        try (Execution execution = selection.open(transaction.view(), collection.get())) {
+        try (Execution execution = selection.open(transaction.snapshot(), collection.get())) {
             for (Row row = execution.next(); row != null; row = execution.next()) {
                 if (within.isEmpty() || isWithin(within.get(), collection.get(), row.document())) {
                     all.put(row.id(), row.document());
@@ -453,7 +453,7 @@ public final class TransactionWriter {
     /** Checks a new shard key both in the snapshot and now. The caller holds the lock of the {@code _id}. */
     private void check(CollectionEntry collection, ShardKeyChange change) {
         change.check(transaction.viewOf(ReadScope.NOTHING, operation));
-        try (View now = views.open()) {
+        try (Snapshot now = snapshots.open()) {
             if (change.conflicts(now).stream().anyMatch(id -> !transaction.hasTouched(collection.ident(), id))) {
                 throw conflict(collection);
             }
@@ -462,7 +462,7 @@ public final class TransactionWriter {
 
     /** The caller holds the document's lock. */
     private boolean hasChangedSinceSnapshot(CollectionEntry collection, RecordId id) {
-        try (View now = views.open()) {
+        try (Snapshot now = snapshots.open()) {
             return now.hasChangedSince(transaction.snapshotTime(), collection, id);
         }
     }
@@ -486,7 +486,7 @@ public final class TransactionWriter {
         if (relocates(collection, after)) {
             return;
         }
-        if (!View.owns(collection, after)) {
+        if (!Snapshot.owns(collection, after)) {
             throw DocumentOwnership.wouldChangeOwningShard();
         }
         transaction.locks().concerns(collection.ident(), id, keyAfter.get());
@@ -503,7 +503,7 @@ public final class TransactionWriter {
         if (transaction.markLocked(namespace)) {
             transaction.locks().collectionLate(namespace, true, operation);
         }
-        Optional<CollectionEntry> now = views.catalog().find(namespace);
+        Optional<CollectionEntry> now = snapshots.catalog().find(namespace);
         if (now.isPresent()) {
             throw WRITE_CONFLICT.because(
                     "Write conflict during a transaction: collection %s was created since it began. Retry the"
@@ -514,7 +514,7 @@ public final class TransactionWriter {
         collections.addCreate(transaction.unit(), namespace, definition);
         transaction.markCreated(namespace);
         transaction.publishChanges();
-        transaction.markChanged(transaction.view().catalog().get(namespace).uuid());
+        transaction.markChanged(transaction.snapshot().catalog().get(namespace).uuid());
         return true;
     }
 
@@ -526,7 +526,7 @@ public final class TransactionWriter {
             checks.guard().checkImplicitCreate(operation, namespace);
             made = create(namespace, CollectionWriter.Definition.PLAIN);
         }
-        CollectionEntry collection = transaction.view().catalog().get(namespace);
+        CollectionEntry collection = transaction.snapshot().catalog().get(namespace);
         int before = collection.indexes().size();
         List<io.ostraka.query.index.IndexDefinition> missing = new ArrayList<>();
         for (var definition : definitions) {
@@ -539,15 +539,17 @@ public final class TransactionWriter {
                     "Cannot create new indexes on existing collection %s in a multi-document transaction.", namespace);
         }
         for (var definition : missing) {
-            IndexWriter.addReady(views, transaction.primary(), collection, definition, transaction.changes());
+            IndexWriter.addReady(snapshots, transaction.primary(), collection, definition, transaction.changes());
         }
         transaction.publishChanges();
         return new IndexWriter.Created(
-                before, transaction.view().catalog().get(namespace).indexes().size(), made);
+                before,
+                transaction.snapshot().catalog().get(namespace).indexes().size(),
+                made);
     }
 
     private boolean hasDocuments(CollectionEntry collection) {
-        try (RecordCursor rows = transaction.view().stored(collection).scan()) {
+        try (RecordCursor rows = transaction.snapshot().stored(collection).scan()) {
             return rows.next();
         }
     }

@@ -3,7 +3,7 @@ package io.ostraka.node.transaction;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.WriteChecks;
 import java.util.Optional;
@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TransactionWriters {
     private final Transactions transactions;
-    private final Views views;
+    private final Snapshots snapshots;
     private final WriteChecks checks;
     private final DocumentPreparer defaultPreparer;
     private final CollectionWriter collections;
@@ -21,13 +21,13 @@ public final class TransactionWriters {
 
     public TransactionWriters(
             Transactions transactions,
-            Views views,
+            Snapshots snapshots,
             WriteChecks checks,
             DocumentPreparer defaultPreparer,
             CollectionWriter collections,
             SessionWriter sessions) {
         this.transactions = transactions;
-        this.views = views;
+        this.snapshots = snapshots;
         this.checks = checks;
         this.defaultPreparer = defaultPreparer;
         this.collections = collections;
@@ -43,7 +43,7 @@ public final class TransactionWriters {
     public Optional<TransactionWriter> of(Operation operation, DocumentPreparer preparer) {
         return transactions
                 .of(operation)
-                .map(transaction ->
-                        new TransactionWriter(views, checks, preparer, collections, sessions, transaction, operation));
+                .map(transaction -> new TransactionWriter(
+                        snapshots, checks, preparer, collections, sessions, transaction, operation));
     }
 }

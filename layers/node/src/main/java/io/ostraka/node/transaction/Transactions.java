@@ -14,7 +14,7 @@ import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transaction.State;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.WriteUnit;
@@ -93,7 +93,7 @@ public final class Transactions {
     }
 
     /** Borrows the snapshot of a statement's transaction, for reading a scope. */
-    public Optional<View> view(Operation operation, ReadScope scope) {
+    public Optional<Snapshot> view(Operation operation, ReadScope scope) {
         return of(operation)
                 .map(transaction -> transaction.viewOf(scope, operation).borrowed());
     }
@@ -122,7 +122,7 @@ public final class Transactions {
             Operation operation,
             boolean restart,
             boolean canPrepare,
-            Supplier<Transaction.Snapshot> snapshot,
+            Supplier<Transaction.ReadPoint> snapshot,
             Supplier<RawDocument> body) {}
 
     /** Runs a statement, and starts the transaction for the first one. An error or write error aborts it. */
@@ -406,10 +406,10 @@ public final class Transactions {
     }
 
     /** Describes the open and prepared transactions for {@code $currentOp} with {@code idleSessions}. */
-    public List<RawDocument> sessions(Supplier<View> views) {
+    public List<RawDocument> sessions(Supplier<Snapshot> views) {
         Set<TransactionId> ids = new LinkedHashSet<>();
         open.values().forEach(transaction -> ids.add(transaction.id()));
-        try (View now = views.get()) {
+        try (Snapshot now = views.get()) {
             now.prepared().forEach(prepared -> ids.add(prepared.id()));
         }
         return ids.stream()
@@ -437,7 +437,7 @@ public final class Transactions {
     }
 
     /** Returns {@code serverStatus.transactions}. */
-    public BsonDocument shown(View now) {
+    public BsonDocument shown(Snapshot now) {
         return counters.toBson(open.size(), running.size(), now.prepared().size());
     }
 }

@@ -10,7 +10,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Answers the planner's questions from a snapshot. */
 @NullMarked
-record CollectionProbe(View view, ReadableCollection collection, RunContext context) implements DataProbe {
+record CollectionProbe(Snapshot snapshot, ReadableCollection collection, RunContext context) implements DataProbe {
     private static final int MIN_SKIP_SCAN_DOCUMENTS = 1_000;
 
     /** Applications rely on the natural order of capped and clustered collections, and small ones gain nothing. */
@@ -18,11 +18,11 @@ record CollectionProbe(View view, ReadableCollection collection, RunContext cont
     public boolean allowsSkipScan() {
         return !collection.options().containsKey("capped")
                 && !collection.isClustered()
-                && view.totals(collection).documents() >= MIN_SKIP_SCAN_DOCUMENTS;
+                && snapshot.totals(collection).documents() >= MIN_SKIP_SCAN_DOCUMENTS;
     }
 
     @Override
     public int cheapest(List<PlanNode> scans) {
-        return Trial.shortest(scans, new CollectionSource(view, collection, false), context);
+        return Trial.shortest(scans, new CollectionSource(snapshot, collection, false), context);
     }
 }

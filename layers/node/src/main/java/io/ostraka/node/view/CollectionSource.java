@@ -23,7 +23,7 @@ import java.util.Set;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
 
-/** One collection in one View, for the query engine. One thread at a time; lives as long as the View. */
+/** One collection in one snapshot, for the query engine. One thread at a time; lives as long as the snapshot. */
 public final class CollectionSource implements TailedSource {
     private static final IndexKeyRange EVERY_KEY = new IndexKeyRange(
             KeyString.builder().add(new BsonMinKey(), false).before(),
@@ -34,22 +34,22 @@ public final class CollectionSource implements TailedSource {
     private long ownershipChecks;
     private boolean ownsAll;
     private Optional<IndexRangeScan> implicitScan = Optional.empty();
-    private final View view;
+    private final Snapshot snapshot;
     private final ReadableCollection collection;
     private final boolean counted;
     private final KeySampler.Reader sampler;
     private final Set<Integer> used = new HashSet<>(4); // each counts once for a plan, however many ranges it has
 
-    public CollectionSource(View view, ReadableCollection collection) {
-        this(view, collection, true);
+    public CollectionSource(Snapshot snapshot, ReadableCollection collection) {
+        this(snapshot, collection, true);
     }
 
     /** @param counted whether the plan counts as one that uses its indexes */
-    CollectionSource(View view, ReadableCollection collection, boolean counted) {
-        this.view = view;
+    CollectionSource(Snapshot snapshot, ReadableCollection collection, boolean counted) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.counted = counted;
-        sampler = view.sampler(collection);
+        sampler = snapshot.sampler(collection);
     }
 
     /** The indexes a plan may use. */
@@ -74,7 +74,7 @@ public final class CollectionSource implements TailedSource {
     @Override
     public Walk<Stored> records(boolean backwards) {
         if (counted) {
-            view.scanned(collection, false);
+            snapshot.scanned(collection, false);
         }
         return collection.isClustered() && !collection.order().equals(Optional.of(RecordOrder.BY_ID))
                 ? byId(backwards)
@@ -88,7 +88,7 @@ public final class CollectionSource implements TailedSource {
             @Override
             public Stored next() {
                 for (Entry entry = entries.next(); entry != null; entry = entries.next()) {
-                    Optional<RawDocument> document = view.document(collection, entry.id());
+                    Optional<RawDocument> document = snapshot.document(collection, entry.id());
                     if (document.isPresent()) {
                         return new Stored(entry.id(), sampler.examined(document.get()));
                     }
@@ -107,7 +107,7 @@ public final class CollectionSource implements TailedSource {
         if (!backwards) {
             return recordsAfter(Optional.empty());
         }
-        Rows rows = new RecordStore(collection.ident()).rows(view.store());
+        Rows rows = new RecordStore(collection.ident()).rows(snapshot.store());
         return new Walk<>() {
             private boolean started;
             private boolean ended;
@@ -131,14 +131,14 @@ public final class CollectionSource implements TailedSource {
 
     @Override
     public boolean isThere(RecordId id) {
-        return view.document(collection, id).isPresent();
+        return snapshot.document(collection, id).isPresent();
     }
 
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
 
         RecordScan scan =
-                new RecordScan(view.store(), new RecordStore(collection.ident()), last.orElse(RecordId.START));
+                new RecordScan(snapshot.store(), new RecordStore(collection.ident()), last.orElse(RecordId.START));
         return new Walk<>() {
             @Override
             public Stored next() {
@@ -163,9 +163,9 @@ public final class CollectionSource implements TailedSource {
             IndexDefinition definition, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
         IndexEntry index = collection.index(definition.name()).orElseThrow();
         if (counted && used.add(index.ident())) {
-            view.used(index);
+            snapshot.used(index);
         }
-        IndexRangeScan scan = new IndexRangeScan(view, index, ranges, backwards, keys);
+        IndexRangeScan scan = new IndexRangeScan(snapshot, index, ranges, backwards, keys);
         if (index.isImplicit()) {
             implicitScan = Optional.of(scan);
         }
@@ -177,7 +177,7 @@ public final class CollectionSource implements TailedSource {
         Optional<RawDocument> document =
                 implicitScan.isPresent() ? implicitScan.get().document(id) : Optional.empty();
         if (document.isEmpty()) {
-            document = view.document(collection, id);
+            document = snapshot.document(collection, id);
         }
         if (document.isPresent()) {
             sampler.examined(document.get());
@@ -191,24 +191,24 @@ public final class CollectionSource implements TailedSource {
     @Override
     public void firstMatch(RecordId id) {
         if (counted) {
-            sampler.found(() -> view.document(collection, id));
+            sampler.found(() -> snapshot.document(collection, id));
         }
     }
 
     @Override
     public boolean owns(RawDocument document) {
         if (++ownershipChecks == CHECKS_BEFORE_SHORTCUT) {
-            ownsAll = view.hasNoOrphans(collection);
+            ownsAll = snapshot.hasNoOrphans(collection);
         }
-        return ownsAll || View.owns(collection, document);
+        return ownsAll || Snapshot.owns(collection, document);
     }
 
     @Override
     public BlockCursor blocks(Optional<IndexDefinition> index) {
         if (counted) {
             index.flatMap(definition -> collection.index(definition.name()))
-                    .ifPresentOrElse(view::used, () -> view.scanned(collection, false));
+                    .ifPresentOrElse(snapshot::used, () -> snapshot.scanned(collection, false));
         }
-        return new SeriesCursor(view.store(), collection.ident());
+        return new SeriesCursor(snapshot.store(), collection.ident());
     }
 }

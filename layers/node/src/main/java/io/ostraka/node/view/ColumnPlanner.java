@@ -41,7 +41,7 @@ final class ColumnPlanner {
     private static final List<IndexKeyRange> ALL = List.of(
             new IndexKeyRange(KeyString.builder().before(), KeyString.builder().after()));
 
-    private final View view;
+    private final Snapshot snapshot;
     private final ReadableCollection collection;
     private final Selection selection;
     private final FindQuery query;
@@ -54,8 +54,8 @@ final class ColumnPlanner {
 
     private Optional<SeriesLimit> perSeries;
 
-    private ColumnPlanner(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
-        this.view = view;
+    private ColumnPlanner(Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.selection = selection;
         this.rest = rest;
@@ -65,19 +65,21 @@ final class ColumnPlanner {
                 .findFirst()
                 .filter(Stage.Group.class::isInstance)
                 .map(Stage.Group.class::cast);
-        ownsAll = view.hasNoOrphans(collection);
+        ownsAll = snapshot.hasNoOrphans(collection);
         limit = query.limit() == 0 ? 0 : Math.max(0, query.limit() + query.skip());
         perSeries = SeriesLimit.of(layout, query.sort(), limit, group).filter(_ -> ownsAll || ownsWholeSeries());
     }
 
     /** Plans a query and the stages after it. Returns empty if the ordinary planner should choose. */
-    static Optional<PipelinePlan> plan(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
-        return of(view, collection, selection, rest).flatMap(ColumnPlanner::choose);
+    static Optional<PipelinePlan> plan(
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
+        return of(snapshot, collection, selection, rest).flatMap(ColumnPlanner::choose);
     }
 
     /** Plans {@code distinct} of a field within the metadata, which needs one match of each series. */
-    static Optional<PlanNode> distinct(View view, ReadableCollection collection, Selection selection, FieldPath path) {
-        return of(view, collection, selection, new Pipeline(List.of()))
+    static Optional<PlanNode> distinct(
+            Snapshot snapshot, ReadableCollection collection, Selection selection, FieldPath path) {
+        return of(snapshot, collection, selection, new Pipeline(List.of()))
                 .filter(planner -> planner.ownsAll
                         && path.length() > 1
                         && planner.layout.metaField().equals(Optional.of(path.first())))
@@ -89,11 +91,11 @@ final class ColumnPlanner {
     }
 
     private static Optional<ColumnPlanner> of(
-            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (!collection.isInSeriesOrder()
-                || !view.store().isSealed(collection.ident())
-                || view.store().isLayered(collection.ident())
+                || !snapshot.store().isSealed(collection.ident())
+                || snapshot.store().isLayered(collection.ident())
                 || TimeIndexHint.resolve(query, collection)
                         .hint()
                         .filter(hint -> !hint.isEmpty())
@@ -104,7 +106,7 @@ final class ColumnPlanner {
                 || GeoTests.near(query.filter()).isPresent()) {
             return Optional.empty();
         }
-        return Optional.of(new ColumnPlanner(view, collection, selection, rest));
+        return Optional.of(new ColumnPlanner(snapshot, collection, selection, rest));
     }
 
     private Stream<String> shardKeyFields() {
@@ -121,7 +123,7 @@ final class ColumnPlanner {
     private Optional<PipelinePlan> choose() {
         Optional<PlanNode.IndexScan> implicit = Optional.empty();
         boolean sorted = query.sort().isEmpty();
-        for (PlanNode plan : selection.candidates(view, collection)) {
+        for (PlanNode plan : selection.candidates(snapshot, collection)) {
             List<PlanNode> leaves = leaves(plan).toList();
             boolean providesOrder = !query.sort().isEmpty() && !PlanSummary.sorts(plan);
             if (leaves.stream().allMatch(this::isImplicit)) {
@@ -166,12 +168,12 @@ final class ColumnPlanner {
         if (!(leaf instanceof PlanNode.IndexScan scan)) {
             return !(leaf instanceof PlanNode.CollectionScan);
         }
-        long most = FEW_FETCHES + view.totals(collection).documents() / ROWS_PER_FETCH;
+        long most = FEW_FETCHES + snapshot.totals(collection).documents() / ROWS_PER_FETCH;
         if (scan.index().fields().getFirst().path().text().equals(layout.timeField())) {
             most = Math.min(most, MAX_FETCHES_BY_TIME);
         }
         try (IndexRangeScan entries = new IndexRangeScan(
-                view,
+                snapshot,
                 collection.index(scan.index().name()).orElseThrow(),
                 scan.bounds().ranges(),
                 false,

@@ -44,11 +44,11 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
     private boolean inRange;
     private boolean closed;
 
-    IndexRangeScan(View view, IndexEntry index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
+    IndexRangeScan(Snapshot snapshot, IndexEntry index, List<IndexKeyRange> ranges, boolean backwards, boolean keys) {
         index.checkReadable();
         this.index = index;
         store = index.store();
-        rows = store.ranges(view.store());
+        rows = store.ranges(snapshot.store());
         this.ranges = ranges.iterator();
         this.backwards = backwards;
         this.keys = keys;

@@ -9,32 +9,32 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class LatestSnapshot implements AutoCloseable {
-    private final Views views;
-    private @Nullable View view;
+    private final Snapshots snapshots;
+    private @Nullable Snapshot snapshot;
 
-    public LatestSnapshot(Views views) {
-        this.views = views;
+    public LatestSnapshot(Snapshots snapshots) {
+        this.snapshots = snapshots;
     }
 
     /**
      * Returns a snapshot with every acknowledged write, and every write whose locks have been released. It is valid until the next
      * call or {@link #close}, and the caller must not close it.
      */
-    public View get() {
-        if (view != null && !views.isPresent(view)) {
+    public Snapshot get() {
+        if (snapshot != null && !snapshots.isPresent(snapshot)) {
             close();
         }
-        if (view == null) {
-            view = views.open();
+        if (snapshot == null) {
+            snapshot = snapshots.open();
         }
-        return view;
+        return snapshot;
     }
 
     @Override
     public void close() {
-        if (view != null) {
-            view.close();
-            view = null;
+        if (snapshot != null) {
+            snapshot.close();
+            snapshot = null;
         }
     }
 }

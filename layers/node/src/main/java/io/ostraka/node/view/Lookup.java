@@ -31,19 +31,19 @@ public final class Lookup {
     }
 
     /** The same as {@link #byId} where it is a query's plan: it counts as a use of the index. */
-    static Optional<StoredRecord> planned(View view, ReadableCollection collection, KeyString id) {
-        view.used(collection.idIndex());
-        Optional<StoredRecord> found = byId(view, collection, id);
-        found.ifPresent(one -> view.sampler(collection).found(one.document()));
+    static Optional<StoredRecord> planned(Snapshot snapshot, ReadableCollection collection, KeyString id) {
+        snapshot.used(collection.idIndex());
+        Optional<StoredRecord> found = byId(snapshot, collection, id);
+        found.ifPresent(one -> snapshot.sampler(collection).found(one.document()));
         return found;
     }
 
     /** The same as {@link #all} where it is a query's plan. */
-    public static List<StoredRecord> allPlanned(View view, ReadableCollection collection, KeyString id) {
-        view.used(collection.idIndex());
-        List<StoredRecord> all = all(view, collection, id);
+    public static List<StoredRecord> allPlanned(Snapshot snapshot, ReadableCollection collection, KeyString id) {
+        snapshot.used(collection.idIndex());
+        List<StoredRecord> all = all(snapshot, collection, id);
         for (StoredRecord found : all) {
-            KeySampler.Reader sampler = view.sampler(collection);
+            KeySampler.Reader sampler = snapshot.sampler(collection);
             sampler.found(sampler.examined(found.document()));
         }
         return all;
@@ -62,16 +62,16 @@ public final class Lookup {
     }
 
     /** All owned documents of an {@code _id}. */
-    public static List<StoredRecord> all(View view, ReadableCollection collection, KeyString id) {
+    public static List<StoredRecord> all(Snapshot snapshot, ReadableCollection collection, KeyString id) {
         if (isUnique(collection)) {
-            return byId(view, collection, id).stream().toList();
+            return byId(snapshot, collection, id).stream().toList();
         }
         List<StoredRecord> all = new ArrayList<>(1);
-        try (KeyLookup equal = view.lookup(collection.idIndex())) {
+        try (KeyLookup equal = snapshot.lookup(collection.idIndex())) {
             for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
                 RecordId record = equal.record();
-                view.document(collection, record)
-                        .filter(found -> View.owns(collection, found))
+                snapshot.document(collection, record)
+                        .filter(found -> Snapshot.owns(collection, found))
                         .ifPresent(found -> all.add(new StoredRecord(record, found)));
             }
         }
@@ -79,19 +79,19 @@ public final class Lookup {
     }
 
     /** The owned document of an {@code _id}; any of them where it is not {@linkplain #isUnique unique}. */
-    public static Optional<StoredRecord> byId(View view, ReadableCollection collection, KeyString id) {
-        Optional<StoredRecord> guessed = guessed(view, collection, id);
+    public static Optional<StoredRecord> byId(Snapshot snapshot, ReadableCollection collection, KeyString id) {
+        Optional<StoredRecord> guessed = guessed(snapshot, collection, id);
         if (guessed.isPresent()) {
             return guessed;
         }
         IndexEntry index = collection.idIndex();
-        try (KeyLookup equal = view.lookup(index)) {
+        try (KeyLookup equal = snapshot.lookup(index)) {
             for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
                 RecordId record = equal.record();
                 Optional<RawDocument> document =
-                        view.document(collection, record).filter(found -> View.owns(collection, found));
+                        snapshot.document(collection, record).filter(found -> Snapshot.owns(collection, found));
                 if (document.isPresent()) {
-                    view.found().found(collection.ident(), id, record);
+                    snapshot.found().found(collection.ident(), id, record);
                     return Optional.of(new StoredRecord(record, document.get()));
                 }
             }
@@ -103,14 +103,14 @@ public final class Lookup {
      * The document where this {@code _id} was found last, if it still is the one. Strings under a collation have keys that do not
      * come from the document alone, and are looked for in the index.
      */
-    private static Optional<StoredRecord> guessed(View view, ReadableCollection collection, KeyString id) {
+    private static Optional<StoredRecord> guessed(Snapshot snapshot, ReadableCollection collection, KeyString id) {
         if (!collection.collation().isSimple()) {
             return Optional.empty();
         }
-        return view.found()
+        return snapshot.found()
                 .guess(collection.ident(), id)
-                .flatMap(numbered -> view.stored(collection).getIfCheap(numbered.number()))
-                .filter(found -> isOf(found.document(), id) && View.owns(collection, found.document()));
+                .flatMap(numbered -> snapshot.stored(collection).getIfCheap(numbered.number()))
+                .filter(found -> isOf(found.document(), id) && Snapshot.owns(collection, found.document()));
     }
 
     private static boolean isOf(RawDocument document, KeyString id) {
@@ -125,10 +125,10 @@ public final class Lookup {
     }
 
     /** Returns a document of {@code admin.system.replset}, in which a replica set keeps its own state. */
-    public static Optional<BsonDocument> setDocument(Views views, BsonValue id) {
-        try (View view = views.open()) {
-            return view.find(Catalog.SET_CONFIG)
-                    .flatMap(entry -> byId(view, entry, KeyString.of(id)))
+    public static Optional<BsonDocument> setDocument(Snapshots snapshots, BsonValue id) {
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.find(Catalog.SET_CONFIG)
+                    .flatMap(entry -> byId(snapshot, entry, KeyString.of(id)))
                     .map(found -> found.document().toBson());
         }
     }

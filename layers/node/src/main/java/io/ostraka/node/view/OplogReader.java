@@ -6,16 +6,16 @@ import io.ostraka.node.change.OplogRun;
 import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 
-/** The oplog of one View, in order or from the last row to the first. One thread. */
+/** The oplog of one snapshot, in order or from the last row to the first. One thread. */
 public final class OplogReader implements AutoCloseable {
-    private final ReadView store;
+    private final StoreSnapshot store;
     private final Rows rows;
     private final boolean backwards;
     private final byte[] from;
@@ -29,23 +29,23 @@ public final class OplogReader implements AutoCloseable {
      * @param fromTime a cluster time: rows of it and later ones
      * @param fromRow the first row's number within the proposal of that time
      */
-    public OplogReader(View view, long fromTime, int fromRow) {
-        this(view, OplogRow.key(fromTime, fromRow), false);
+    public OplogReader(Snapshot snapshot, long fromTime, int fromRow) {
+        this(snapshot, OplogRow.key(fromTime, fromRow), false);
     }
 
-    private OplogReader(View view, byte[] from, boolean backwards) {
-        store = view.store();
-        rows = store.rows(Family.OPLOG, new byte[] {0}, OplogRow.key(view.time() + 1, 0));
+    private OplogReader(Snapshot snapshot, byte[] from, boolean backwards) {
+        store = snapshot.store();
+        rows = store.rows(Family.OPLOG, new byte[] {0}, OplogRow.key(snapshot.time() + 1, 0));
         this.from = from;
         this.backwards = backwards;
     }
 
     /** From the last row of a cluster time, or of the last before it, to the first of all. */
-    public static OplogReader backwards(View view, long fromTime) {
-        return new OplogReader(view, OplogRow.key(fromTime, Integer.MAX_VALUE), true);
+    public static OplogReader backwards(Snapshot snapshot, long fromTime) {
+        return new OplogReader(snapshot, OplogRow.key(fromTime, Integer.MAX_VALUE), true);
     }
 
-    /** The next row, if there is one in this View. */
+    /** The next row, if there is one in this snapshot. */
     public Optional<OplogRow> next() {
         bytes = 0;
         if (!pending.hasNext()) {
@@ -91,8 +91,8 @@ public final class OplogReader implements AutoCloseable {
     }
 
     /** The time of the oldest row there is, or 0. */
-    public static long oldest(View view) {
-        try (OplogReader reader = new OplogReader(view, 0, 0)) {
+    public static long oldest(Snapshot snapshot) {
+        try (OplogReader reader = new OplogReader(snapshot, 0, 0)) {
             return reader.next().map(OplogRow::time).orElse(0L);
         }
     }

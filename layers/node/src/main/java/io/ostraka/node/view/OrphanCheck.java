@@ -25,35 +25,36 @@ final class OrphanCheck {
     private final AtomicReferenceArray<@Nullable Confirmed> confirmed = new AtomicReferenceArray<>(256);
 
     @SuppressWarnings("ReferenceEquality") // Comparing all chunks would cost more than the filter.
-    boolean hasNoOrphans(View view, ReadableCollection collection, Ownership ownership) {
-        if (view.totals(collection).unowned() != 0) {
+    boolean hasNoOrphans(Snapshot snapshot, ReadableCollection collection, Ownership ownership) {
+        if (snapshot.totals(collection).unowned() != 0) {
             return false;
         }
         int slot = collection.ident() % confirmed.length();
         Confirmed known = confirmed.get(slot);
         if (known != null && known.ident() == collection.ident() && known.ownership() == ownership) {
-            boolean applies = Long.compareUnsigned(known.time(), view.time()) <= 0;
-            if (applies && CheckedMode.samples(view.time())) {
+            boolean applies = Long.compareUnsigned(known.time(), snapshot.time()) <= 0;
+            if (applies && CheckedMode.samples(snapshot.time())) {
                 CheckedMode.that(
-                        !findsOrphan(view, collection, ownership).orElse(false),
+                        !findsOrphan(snapshot, collection, ownership).orElse(false),
                         "%s has orphans, but its orphan counter is 0",
                         collection.namespace());
             }
             return applies;
         }
-        if (findsOrphan(view, collection, ownership).orElse(true)) {
+        if (findsOrphan(snapshot, collection, ownership).orElse(true)) {
             return false;
         }
-        confirmed.set(slot, new Confirmed(collection.ident(), ownership, view.time()));
+        confirmed.set(slot, new Confirmed(collection.ident(), ownership, snapshot.time()));
         return true;
     }
 
     /** Returns empty if there is no index to consult. */
-    private static Optional<Boolean> findsOrphan(View view, ReadableCollection collection, Ownership ownership) {
+    private static Optional<Boolean> findsOrphan(
+            Snapshot snapshot, ReadableCollection collection, Ownership ownership) {
         return ShardKeyIndex.choose(collection, ownership.key())
                 .filter(IndexEntry::hasCurrentKeys)
                 .map(index -> {
-                    try (IndexRangeScan scan = new IndexRangeScan(view, index, gaps(ownership), false, false)) {
+                    try (IndexRangeScan scan = new IndexRangeScan(snapshot, index, gaps(ownership), false, false)) {
                         return scan.next() != null;
                     }
                 });

@@ -23,26 +23,26 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
 
     /** Returns empty if the query's own plan should be used. */
     public static Optional<PipelinePlan> of(
-            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
-        return RandomSample.draw(view, collection, selection, rest)
-                .or(() -> ColumnPlanner.plan(view, collection, selection, rest))
-                .or(() -> skipWithinGroups(view, collection, selection, rest))
-                .or(() -> skipWithinRankedGroups(view, collection, selection, rest));
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
+        return RandomSample.draw(snapshot, collection, selection, rest)
+                .or(() -> ColumnPlanner.plan(snapshot, collection, selection, rest))
+                .or(() -> skipWithinGroups(snapshot, collection, selection, rest))
+                .or(() -> skipWithinRankedGroups(snapshot, collection, selection, rest));
     }
 
     /** {@code $top} and {@code $bottom} have their own order, which replaces that of the query. */
     private static Optional<PipelinePlan> skipWithinRankedGroups(
-            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Group group)
                 || query.limit() > 0
                 || query.hint().isPresent()
-                || view.shown(collection).isPresent()) {
+                || snapshot.shown(collection).isPresent()) {
             return Optional.empty();
         }
         for (SortPattern order : GroupSkipPlanner.rankedOrders(query, group)) {
-            Optional<PipelinePlan> found = plansInOrder(view, collection, selection, order)
+            Optional<PipelinePlan> found = plansInOrder(snapshot, collection, selection, order)
                     .flatMap(plan -> GroupSkipPlanner.rewriteRanked(plan, group).stream())
                     .map(rewrite -> new PipelinePlan(rewrite.plan(), rest))
                     .findFirst();
@@ -54,22 +54,22 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
     }
 
     private static Stream<PlanNode> plansInOrder(
-            View view, ReadableCollection collection, Selection selection, SortPattern order) {
+            Snapshot snapshot, ReadableCollection collection, Selection selection, SortPattern order) {
         PlanChoice choice = new Selection(selection.query().sorted(order), selection.test(), selection.context())
-                .choose(view, collection);
+                .choose(snapshot, collection);
         return Stream.concat(Stream.of(choice.plan()), choice.rejected().stream());
     }
 
     private static Optional<PipelinePlan> skipWithinGroups(
-            View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Group group)
                 || !GroupSkipPlanner.accepts(selection.query(), group)
-                || view.shown(collection).isPresent()) {
+                || snapshot.shown(collection).isPresent()) {
             return Optional.empty();
         }
-        return GroupSkipPlanner.rewrite(selection.choose(view, collection).plan(), group)
-                .or(() -> inGroupOrder(view, collection, selection, group))
+        return GroupSkipPlanner.rewrite(selection.choose(snapshot, collection).plan(), group)
+                .or(() -> inGroupOrder(snapshot, collection, selection, group))
                 .map(rewrite -> {
                     List<Stage> stages = new ArrayList<>(rest.stages());
                     stages.set(0, rewrite.group());
@@ -79,14 +79,14 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
 
     /** Without a sort, any index that returns the groups in order serves, if its keys alone decide the filter. */
     private static Optional<GroupSkipPlanner.Rewrite> inGroupOrder(
-            View view, ReadableCollection collection, Selection selection, Stage.Group group) {
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Stage.Group group) {
         FindQuery query = selection.query();
         if (!query.sort().isEmpty() || query.limit() > 0 || query.hint().isPresent()) {
             return Optional.empty();
         }
         SortPattern.Part key =
                 new SortPattern.Part(GroupSkipPlanner.groupedField(group).orElseThrow(), false);
-        return plansInOrder(view, collection, selection, new SortPattern(List.of(key)))
+        return plansInOrder(snapshot, collection, selection, new SortPattern(List.of(key)))
                 .filter(plan -> GroupSkipPlanner.replacesNaturalOrder(plan, group))
                 .flatMap(plan -> GroupSkipPlanner.rewrite(plan, group).stream())
                 .findFirst();

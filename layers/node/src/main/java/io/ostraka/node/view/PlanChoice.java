@@ -41,7 +41,7 @@ public record PlanChoice(PlanNode plan, Optional<AdaptivePlan.Alternatives> alte
     static PlanChoice of(
             List<PlanNode> plans,
             FindQuery query,
-            View view,
+            Snapshot snapshot,
             ReadableCollection collection,
             RunContext context,
             boolean useCache) {
@@ -53,10 +53,10 @@ public record PlanChoice(PlanNode plan, Optional<AdaptivePlan.Alternatives> alte
             indexes.add(2L * index.ident() + (index.definition().hidden() ? 1 : 0));
         }
         CacheSlot slot = new CacheSlot(
-                view.plans(), collection.ident(), indexes, QueryShape.of(query), query, context.nowMillis());
-        Source source = new CollectionSource(view, collection, false);
+                snapshot.plans(), collection.ident(), indexes, QueryShape.of(query), query, context.nowMillis());
+        Source source = new CollectionSource(snapshot, collection, false);
         Optional<PlanCache.Cached> cached =
-                useCache ? view.plans().find(collection.ident(), indexes, slot.shape) : Optional.empty();
+                useCache ? snapshot.plans().find(collection.ident(), indexes, slot.shape) : Optional.empty();
         for (int i = 0; cached.isPresent() && i < plans.size(); i++) {
             if (PlanPrinter.isSameForm(plans.get(i), cached.get().form())) {
                 return slot.choice(plans, plans.get(i), source, cached.get().expectedSteps());

@@ -33,7 +33,8 @@ final class RandomSample {
     private RandomSample() {}
 
     /** Returns empty if the pipeline does not start with a small sample of a whole collection. */
-    static Optional<PipelinePlan> draw(View view, ReadableCollection collection, Selection selection, Pipeline rest) {
+    static Optional<PipelinePlan> draw(
+            Snapshot snapshot, ReadableCollection collection, Selection selection, Pipeline rest) {
         FindQuery query = selection.query();
         if (rest.stages().isEmpty()
                 || !(rest.stages().getFirst() instanceof Stage.Sample sample)
@@ -43,17 +44,17 @@ final class RandomSample {
                 || query.limit() > 0
                 || query.hint().isPresent()
                 || !query.metadata().isEmpty()
-                || view.shown(collection).isPresent()
-                || (collection.order().isPresent() && view.store().isLayered(collection.ident()))) {
+                || snapshot.shown(collection).isPresent()
+                || (collection.order().isPresent() && snapshot.store().isLayered(collection.ident()))) {
             return Optional.empty();
         }
-        long population = view.totals(collection).owned();
+        long population = snapshot.totals(collection).owned();
         long probes = population / DOCUMENTS_PER_PROBE;
         Set<RecordId> drawn = new LinkedHashSet<>();
-        StoredCollection stored = view.stored(collection);
+        StoredCollection stored = snapshot.stored(collection);
         Optional<RecordsByNumber> byNumber = stored.byNumber();
         if (byNumber.isEmpty()) {
-            if (sample.count() > probes || !view.hasNoOrphans(collection)) {
+            if (sample.count() > probes || !snapshot.hasNoOrphans(collection)) {
                 return Optional.empty();
             }
             stored.sampler()
@@ -73,7 +74,7 @@ final class RandomSample {
             }
             long last = numbers.last();
             RandomGenerator random = selection.context().splitRandom();
-            CollectionSource source = new CollectionSource(view, collection, false);
+            CollectionSource source = new CollectionSource(snapshot, collection, false);
             while (drawn.size() < sample.count()) {
                 if (probes-- == 0) {
                     return Optional.empty();

@@ -45,7 +45,7 @@ import java.util.Set;
 import org.bson.BsonString;
 
 /**
- * A query and the world it runs in: planned and opened on whatever View it is given.
+ * A query and the world it runs in: planned and opened on whatever snapshot it is given.
  *
  * @param query what is asked for
  * @param test its filter, compiled
@@ -96,52 +96,54 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The plan on a collection, which leaves out what this shard does not own. */
-    public PlanChoice choose(View view, ReadableCollection collection) {
-        return choose(view, collection, true);
+    public PlanChoice choose(Snapshot snapshot, ReadableCollection collection) {
+        return choose(snapshot, collection, true);
     }
 
     /** Chooses by a trial with this query's values, whatever plan is cached. */
-    public PlanChoice chooseByTrial(View view, ReadableCollection collection) {
-        return choose(view, collection, false);
+    public PlanChoice chooseByTrial(Snapshot snapshot, ReadableCollection collection) {
+        return choose(snapshot, collection, false);
     }
 
-    public Set<PlanningLimit> limitsReached(View view, ReadableCollection collection) {
+    public Set<PlanningLimit> limitsReached(Snapshot snapshot, ReadableCollection collection) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> allowed =
-                set(collection, indexes).or(() -> view.plans().allowed(collection.ident(), query, indexes));
+                set(collection, indexes).or(() -> snapshot.plans().allowed(collection.ident(), query, indexes));
         return Planner.limitsReached(
                 allowed.isPresent() ? query.unhinted() : query, allowed.orElse(indexes), context.limits());
     }
 
-    private PlanChoice choose(View view, ReadableCollection collection, boolean useCache) {
-        Optional<PipelinePlan> columns = ColumnPlanner.plan(view, collection, this, NO_STAGES);
-        return columns.isPresent() ? PlanChoice.only(columns.get().plan()) : chooseByRows(view, collection, useCache);
+    private PlanChoice choose(Snapshot snapshot, ReadableCollection collection, boolean useCache) {
+        Optional<PipelinePlan> columns = ColumnPlanner.plan(snapshot, collection, this, NO_STAGES);
+        return columns.isPresent()
+                ? PlanChoice.only(columns.get().plan())
+                : chooseByRows(snapshot, collection, useCache);
     }
 
     /** Returns the plans that read records or index entries one by one. */
-    List<PlanNode> candidates(View view, ReadableCollection collection) {
+    List<PlanNode> candidates(Snapshot snapshot, ReadableCollection collection) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         List<PlannedIndex> allowed = set(collection, indexes)
-                .or(() -> view.plans().allowed(collection.ident(), query, indexes))
+                .or(() -> snapshot.plans().allowed(collection.ident(), query, indexes))
                 .orElse(indexes);
         return indexed(Planner.candidates(query, allowed, Optional.empty(), context.limits()), collection);
     }
 
-    private PlanChoice chooseByRows(View view, ReadableCollection collection, boolean useCache) {
+    private PlanChoice chooseByRows(Snapshot snapshot, ReadableCollection collection, boolean useCache) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
         Optional<List<PlannedIndex>> allowed =
-                set.isPresent() ? set : view.plans().allowed(collection.ident(), query, indexes);
+                set.isPresent() ? set : snapshot.plans().allowed(collection.ident(), query, indexes);
         List<PlanNode> plans = Planner.candidates(
                 allowed.isPresent() ? query.unhinted() : query,
                 allowed.orElse(indexes),
-                mayAvoidFetching() && view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
+                mayAvoidFetching() && snapshot.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                 context.limits(),
-                new CollectionProbe(view, collection, context));
-        PlanChoice choice = PlanChoice.of(indexed(plans, collection), query, view, collection, context, useCache);
+                new CollectionProbe(snapshot, collection, context));
+        PlanChoice choice = PlanChoice.of(indexed(plans, collection), query, snapshot, collection, context, useCache);
         return allowed.isPresent() && set.isEmpty() ? choice.filtered() : choice;
     }
 
@@ -165,7 +167,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** Scans whole measurements of a collection in series order, orphans included, from a bound between record IDs. */
-    public SeriesScan scanSeries(View view, ReadableCollection series, byte[] from) {
+    public SeriesScan scanSeries(Snapshot snapshot, ReadableCollection series, byte[] from) {
         ColumnQuery scan = new ColumnQuery(
                 series.parsedOptions().timeSeries(),
                 queryOn(series).filter(),
@@ -175,27 +177,27 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 Optional.empty(),
                 Long.MAX_VALUE,
                 Optional.empty());
-        return new SeriesScan(scan, () -> new SeriesCursor(view.store(), series.ident()), context, _ -> {});
+        return new SeriesScan(scan, () -> new SeriesCursor(snapshot.store(), series.ident()), context, _ -> {});
     }
 
     /** Runs it for the different values of a path; rows hold at least those. */
-    public Execution openDistinct(View view, ReadableCollection collection, FieldPath path) {
-        Optional<PlanNode> scan = distinct(view, collection, path);
+    public Execution openDistinct(Snapshot snapshot, ReadableCollection collection, FieldPath path) {
+        Optional<PlanNode> scan = distinct(snapshot, collection, path);
         return scan.isPresent()
-                ? Execution.open(scan.get(), new CollectionSource(view, collection), context)
-                : open(view, collection);
+                ? Execution.open(scan.get(), new CollectionSource(snapshot, collection), context)
+                : open(snapshot, collection);
     }
 
     /** The plan by an index alone, where there is one. */
-    public Optional<PlanNode> distinct(View view, ReadableCollection collection, FieldPath path) {
+    public Optional<PlanNode> distinct(Snapshot snapshot, ReadableCollection collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         return Planner.distinct(
                         queryOn(collection),
                         path,
                         set(collection, indexes).orElse(indexes),
-                        view.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
+                        snapshot.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                         context.limits())
-                .or(() -> ColumnPlanner.distinct(view, collection, this, path));
+                .or(() -> ColumnPlanner.distinct(snapshot, collection, this, path));
     }
 
     /** The indexes an administrator has left to this query, if he has said so. */
@@ -222,24 +224,24 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 .orElse(test);
     }
 
-    /** Runs it. The View stays its owner's and must outlive what is returned. */
-    public Execution open(View view, ReadableCollection collection) {
-        return open(view, collection, query.metadata());
+    /** Runs it. The snapshot stays its owner's and must outlive what is returned. */
+    public Execution open(Snapshot snapshot, ReadableCollection collection) {
+        return open(snapshot, collection, query.metadata());
     }
 
     /** The same for who reads the keys of its index alone. */
-    public Execution openForKeys(View view, ReadableCollection collection) {
-        return open(view, collection, EnumSet.of(Metadata.INDEX_KEY));
+    public Execution openForKeys(Snapshot snapshot, ReadableCollection collection) {
+        return open(snapshot, collection, EnumSet.of(Metadata.INDEX_KEY));
     }
 
-    private Execution open(View view, ReadableCollection collection, Set<Metadata> told) {
-        Optional<ShownCollection> shown = view.shown(collection);
+    private Execution open(Snapshot snapshot, ReadableCollection collection, Set<Metadata> told) {
+        Optional<VirtualSource> shown = snapshot.shown(collection);
         if (shown.isPresent()) {
-            return openNatural(shown.get().source(view, query.filter()), collection);
+            return openNatural(shown.get().source(snapshot, query.filter()), collection);
         }
-        PlanChoice choice = told.isEmpty() ? choose(view, collection) : chooseByRows(view, collection, true);
+        PlanChoice choice = told.isEmpty() ? choose(snapshot, collection) : chooseByRows(snapshot, collection, true);
         return Execution.open(
-                choice.plan(), choice.alternatives(), new CollectionSource(view, collection), context, told);
+                choice.plan(), choice.alternatives(), new CollectionSource(snapshot, collection), context, told);
     }
 
     /**
@@ -258,13 +260,13 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     /** The first document. By {@code {_id: value}} alone it is looked up as its plan would, without making one. */
-    public Optional<Row> first(View view, ReadableCollection collection) {
+    public Optional<Row> first(Snapshot snapshot, ReadableCollection collection) {
         Optional<KeyString> id = id(collection);
         if (id.isPresent()) {
             context.interruption().began(Work.BY_ID);
-            return Lookup.planned(view, collection, id.get()).map(found -> new Row(found.id(), found.document()));
+            return Lookup.planned(snapshot, collection, id.get()).map(found -> new Row(found.id(), found.document()));
         }
-        try (Execution execution = open(view, collection)) {
+        try (Execution execution = open(snapshot, collection)) {
             return Optional.ofNullable(execution.next());
         }
     }

@@ -47,8 +47,8 @@ public final class SnapshotPlacement {
      *
      * @param committed the ownership at that time on the config servers, which commit a migration before its shards learn of it
      */
-    public static Optional<View> asRouted(
-            Operation operation, Namespace namespace, View past, Supplier<Optional<Ownership>> committed) {
+    public static Optional<Snapshot> asRouted(
+            Operation operation, Namespace namespace, Snapshot past, Supplier<Optional<Ownership>> committed) {
         PlacementVersion requested =
                 PlacementVersion.of(operation.options().shardVersion().orElseThrow());
         CollectionEntry entry =

@@ -16,8 +16,8 @@ public final class StoredFormat {
 
     private StoredFormat() {}
 
-    public static int read(Views views) {
-        return Lookup.setDocument(views, ID)
+    public static int read(Snapshots snapshots) {
+        return Lookup.setDocument(snapshots, ID)
                 .map(stored -> stored.getInt32("version").getValue())
                 .orElse(DataFormat.FIRST);
     }
@@ -30,8 +30,9 @@ public final class StoredFormat {
      * Assigns a new index the newest enabled hash function and text folding. A collection keeps its hash function. A unique
      * index keeps Latin folding, so that its documents do not become duplicates in a migration or restore.
      */
-    public static IndexDefinition assignKeyRules(Views views, CollectionEntry collection, IndexDefinition index) {
-        int format = read(views);
+    public static IndexDefinition assignKeyRules(
+            Snapshots snapshots, CollectionEntry collection, IndexDefinition index) {
+        int format = read(snapshots);
         return index.assignHash(collection.hashVersion().orElse(HashVersion.forFormat(format)))
                 .withUnicodeFolding(DataFormat.UNICODE_TEXT_FOLDING.isAllowedIn(format)
                         && index.uniqueness() == IndexDefinition.Uniqueness.NONE);

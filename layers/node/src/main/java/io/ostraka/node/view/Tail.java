@@ -34,12 +34,12 @@ public final class Tail {
         return last.isPresent();
     }
 
-    /** The collection as it is in a View. @throws io.ostraka.core.error.CommandException 175 QueryPlanKilled if it is gone */
-    public ReadableCollection present(View view) {
-        if (view.shown(collection).isPresent()) {
+    /** The collection as it is in a snapshot. @throws io.ostraka.core.error.CommandException 175 QueryPlanKilled if it is gone */
+    public ReadableCollection present(Snapshot snapshot) {
+        if (snapshot.shown(collection).isPresent()) {
             return collection;
         }
-        ReadableCollection now = view.catalog()
+        ReadableCollection now = snapshot.catalog()
                 .byIdent(collection.ident())
                 .orElseThrow(() -> QUERY_PLAN_KILLED.because("collection dropped. UUID %s", collection.uuid()));
         if (!now.namespace().equals(collection.namespace())) {
@@ -51,20 +51,20 @@ public final class Tail {
     }
 
     /**
-     * What is behind the place, in a View. Only walks over records are for it.
+     * What is behind the place, in a snapshot. Only walks over records are for it.
      *
      * @param filter what documents are held against
      * @throws io.ostraka.core.error.CommandException 136 CappedPositionLost if the record there is deleted: others may be, unseen
      */
-    public Source source(View view, ReadableCollection now, Filter filter) {
-        TailedSource source = view.shown(now)
-                .map(shown -> shown.source(view, filter))
-                .orElseGet(() -> new CollectionSource(view, now));
+    public Source source(Snapshot snapshot, ReadableCollection now, Filter filter) {
+        TailedSource source = snapshot.shown(now)
+                .map(shown -> shown.source(snapshot, filter))
+                .orElseGet(() -> new CollectionSource(snapshot, now));
         if (last.isEmpty()) {
-            view.scanned(now, true);
+            snapshot.scanned(now, true);
         }
         boolean stored = source instanceof CollectionSource;
-        last.filter(id -> !(stored ? hasLastDocument(view, now, id) : source.isThere(id)))
+        last.filter(id -> !(stored ? hasLastDocument(snapshot, now, id) : source.isThere(id)))
                 .ifPresent(id -> {
                     throw CAPPED_POSITION_LOST.because(
                             "CollectionScan died due to position in capped collection being deleted. Last seen record id:"
@@ -74,8 +74,8 @@ public final class Tail {
         return new Behind(source);
     }
 
-    private boolean hasLastDocument(View view, ReadableCollection now, RecordId id) {
-        return view.document(now, id)
+    private boolean hasLastDocument(Snapshot snapshot, ReadableCollection now, RecordId id) {
+        return snapshot.document(now, id)
                 .filter(document -> idHash(document) == lastIdHash)
                 .isPresent();
     }

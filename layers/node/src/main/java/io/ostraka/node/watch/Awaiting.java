@@ -2,7 +2,7 @@ package io.ostraka.node.watch;
 
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.util.concurrent.CompletableFuture;
 
 /** How a {@code getMore} waits for news: as long as its {@code maxTimeMS} says, a second otherwise. */
@@ -24,12 +24,12 @@ public final class Awaiting {
      *
      * @param operation the request, which does not fail by its time
      */
-    public static boolean changeAfter(long seen, Views views, Deadline until, Operation operation) {
+    public static boolean changeAfter(long seen, Snapshots snapshots, Deadline until, Operation operation) {
         long left = until.nanosLeft() - MARGIN_NANOS;
         if (left <= 0) {
             return false;
         }
-        CompletableFuture<Void> change = views.progress().reaches(seen + 1);
+        CompletableFuture<Void> change = snapshots.progress().reaches(seen + 1);
         try {
             boolean unused = operation.awaitData(() -> operation.waitFor(change, left));
         } finally {

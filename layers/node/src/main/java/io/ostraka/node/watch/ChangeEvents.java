@@ -14,7 +14,7 @@ import io.ostraka.node.change.UpdatedPaths;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -44,8 +44,8 @@ final class ChangeEvents {
         this.spec = spec;
     }
 
-    /** @param view the present, where documents are looked up */
-    Shown of(OplogRow row, View view) {
+    /** @param snapshot the present, where documents are looked up */
+    Shown of(OplogRow row, Snapshot snapshot) {
         OplogRow.Header header = row.header();
         if (header.moved()) {
             return Shown.NOTHING;
@@ -54,7 +54,7 @@ final class ChangeEvents {
             case NOOP -> sharded(row);
             case COMMAND -> command(row);
             case INSERT, UPDATE, DELETE ->
-                spec.concerns(header.namespace()) ? new Shown(List.of(document(row, view)), false) : Shown.NOTHING;
+                spec.concerns(header.namespace()) ? new Shown(List.of(document(row, snapshot)), false) : Shown.NOTHING;
         };
     }
 
@@ -94,7 +94,7 @@ final class ChangeEvents {
         return event;
     }
 
-    private RawDocument document(OplogRow row, View view) {
+    private RawDocument document(OplogRow row, Snapshot snapshot) {
         OplogRow.Header header = row.header();
         Optional<RawDocument> update = header.update();
         boolean replaces = update.map(paths -> paths.find("replace") != null).orElse(true);
@@ -110,7 +110,7 @@ final class ChangeEvents {
         if (header.kind() == OplogRow.Kind.INSERT || header.kind() == OplogRow.Kind.UPDATE && replaces) {
             event.put("fullDocument", row.after().orElseThrow());
         } else if (header.kind() == OplogRow.Kind.UPDATE) {
-            after(event, row, view);
+            after(event, row, snapshot);
         }
         event.put("ns", RawDocument.of(ns(header.namespace())));
         header.documentKey().ifPresent(key -> event.put("documentKey", key));
@@ -125,16 +125,16 @@ final class ChangeEvents {
         return event.build();
     }
 
-    private void after(RawBuilder event, OplogRow row, View view) {
+    private void after(RawBuilder event, OplogRow row, Snapshot snapshot) {
         switch (spec.after()) {
             case DEFAULT -> {}
             case WHEN_AVAILABLE, REQUIRED ->
                 event.put("fullDocument", row.after().orElseThrow());
             case LOOKUP -> {
                 // Privileges belong to the name. A lookup by UUID would follow a rename out of the user's reach.
-                Optional<RawDocument> now = view.find(row.header().namespace())
+                Optional<RawDocument> now = snapshot.find(row.header().namespace())
                         .filter(collection -> !collection.isView())
-                        .flatMap(collection -> now(row, view, collection));
+                        .flatMap(collection -> now(row, snapshot, collection));
                 if (now.isPresent()) {
                     event.put("fullDocument", now.get());
                 } else {
@@ -145,10 +145,10 @@ final class ChangeEvents {
     }
 
     /** The document as it is now; among several of its {@code _id} the one that has its shard key. */
-    private static Optional<RawDocument> now(OplogRow row, View view, CollectionEntry collection) {
+    private static Optional<RawDocument> now(OplogRow row, Snapshot snapshot, CollectionEntry collection) {
         BsonValue id = row.header().documentKey().orElseThrow().get("_id");
         List<RawDocument> equal = Lookup.all(
-                        view, collection, collection.collation().key(id))
+                        snapshot, collection, collection.collation().key(id))
                 .stream()
                 .map(StoredRecord::document)
                 .toList();

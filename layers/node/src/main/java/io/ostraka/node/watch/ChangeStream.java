@@ -16,8 +16,8 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.List;
@@ -41,7 +41,7 @@ public final class ChangeStream implements OpenCursor {
     /** One event, and the place after it. */
     private record Pending(Optional<RawDocument> event, ResumeToken after) {}
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final ChangeStreamRequest request;
     private final Function<RawDocument, List<RawDocument>> rest;
     private final Deque<Pending> pending = new ArrayDeque<>();
@@ -65,17 +65,17 @@ public final class ChangeStream implements OpenCursor {
      *     InvalidResumeToken if it is to begin at an event of another stream
      */
     public static ChangeStream open(
-            Views views,
+            Snapshots snapshots,
             ChangeStreamRequest request,
             Function<RawDocument, List<RawDocument>> rest,
             Operation operation) {
-        try (View view = views.open()) {
+        try (Snapshot snapshot = snapshots.open()) {
             request.collection().ifPresent(name -> {
                 Namespace namespace = new Namespace(request.database().orElseThrow(), name);
-                view.find(namespace).ifPresent(CollectionEntry::checkIsCollection);
-                Buckets.reject(view.catalog(), namespace);
+                snapshot.find(namespace).ifPresent(CollectionEntry::checkIsCollection);
+                Buckets.reject(snapshot.catalog(), namespace);
             });
-            ResumeToken start = request.start().orElseGet(() -> ResumeToken.highWater(view.time()));
+            ResumeToken start = request.start().orElseGet(() -> ResumeToken.highWater(snapshot.time()));
             boolean foreign = start.kind() != ResumeToken.Kind.HIGH_WATER
                     && !start.shard().equals(request.shard().orElse(""));
             if (foreign) {
@@ -84,20 +84,20 @@ public final class ChangeStream implements OpenCursor {
                                 + "or use startAtOperationTime.",
                         start.shard());
             }
-            ChangeStream stream = new ChangeStream(views, request, rest, start);
-            stream.checkKept(view);
+            ChangeStream stream = new ChangeStream(snapshots, request, rest, start);
+            stream.checkKept(snapshot);
             // A read that follows must see each transaction whose events precede the stream.
-            PreparedReads.await(views, start.time(), ReadScope.of(request::concerns), operation);
+            PreparedReads.await(snapshots, start.time(), ReadScope.of(request::concerns), operation);
             return stream;
         }
     }
 
     private ChangeStream(
-            Views views,
+            Snapshots snapshots,
             ChangeStreamRequest request,
             Function<RawDocument, List<RawDocument>> rest,
             ResumeToken start) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.rest = rest;
         this.request = request;
         ofCluster = request.shard().isPresent();
@@ -132,7 +132,7 @@ public final class ChangeStream implements OpenCursor {
             if (idle) {
                 // Others may have events that wait for this shard to come so far.
                 Deadline at = ofCluster && reached.compareTo(before) > 0 ? soon : until;
-                if (!mayWait || !Awaiting.changeAfter(seen, views, at, operation)) {
+                if (!mayWait || !Awaiting.changeAfter(seen, snapshots, at, operation)) {
                     break;
                 }
             }
@@ -166,47 +166,49 @@ public final class ChangeStream implements OpenCursor {
         if (failed.isPresent()) {
             return position.time();
         }
-        try (View view = views.open()) {
-            return Long.compareUnsigned(view.time(), position.time()) < 0 ? view.time() : read(view, operation);
+        try (Snapshot snapshot = snapshots.open()) {
+            return Long.compareUnsigned(snapshot.time(), position.time()) < 0
+                    ? snapshot.time()
+                    : read(snapshot, operation);
         }
     }
 
-    private long read(View view, Operation operation) {
-        try (EventLog log = new EventLog(view, position, finalTime(view))) {
-            checkKept(view);
+    private long read(Snapshot snapshot, Operation operation) {
+        try (EventLog log = new EventLog(snapshot, position, finalTime(snapshot))) {
+            checkKept(snapshot);
             for (EventLog.Entry entry = log.next(); entry != null; entry = log.next()) {
                 operation.checkAlive();
                 try {
-                    show(entry, view);
+                    show(entry, snapshot);
                 } catch (CommandException error) {
                     failed = Optional.of(error);
-                    return view.time();
+                    return snapshot.time();
                 }
                 position = entry.following();
                 if (pending.size() >= AHEAD_EVENTS || pendingBytes >= AHEAD_BYTES || ended) {
-                    return view.time();
+                    return snapshot.time();
                 }
             }
-            long end = finalTime(view);
+            long end = finalTime(snapshot);
             if (Long.compareUnsigned(end, position.time()) >= 0) {
                 position = new EventLog.Position(end + 1, 0, 0);
                 pending.add(new Pending(Optional.empty(), ResumeToken.highWater(end)));
             }
-            return view.time();
+            return snapshot.time();
         }
     }
 
     /** Returns the time up to which no event can be added. A prepared transaction can commit at its prepare time. */
-    private long finalTime(View view) {
-        return view.prepared().stream()
+    private long finalTime(Snapshot snapshot) {
+        return snapshot.prepared().stream()
                 .filter(each -> each.wroteAny(request::concerns))
                 .map(each -> each.time() - 1)
                 .min(Long::compareUnsigned)
-                .orElse(view.time());
+                .orElse(snapshot.time());
     }
 
-    private void checkKept(View view) {
-        if (Long.compareUnsigned(position.time(), view.oplogFrom()) < 0) {
+    private void checkKept(Snapshot snapshot) {
+        if (Long.compareUnsigned(position.time(), snapshot.oplogFrom()) < 0) {
             throw CHANGE_STREAM_HISTORY_LOST
                     .because(
                             "Resume of change stream was not possible, as the resume point may no longer be in the oplog.")
@@ -214,8 +216,8 @@ public final class ChangeStream implements OpenCursor {
         }
     }
 
-    private void show(EventLog.Entry entry, View view) {
-        ChangeEvents.Shown made = new ChangeEvents(request, entry.step()).of(entry.row(), view);
+    private void show(EventLog.Entry entry, Snapshot snapshot) {
+        ChangeEvents.Shown made = new ChangeEvents(request, entry.step()).of(entry.row(), snapshot);
         for (RawDocument event : made.events()) {
             ResumeToken token = ResumeToken.of(event.find("_id").document());
             if (isShown(token)) {

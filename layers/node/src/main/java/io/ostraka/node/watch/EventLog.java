@@ -3,7 +3,7 @@ package io.ostraka.node.watch;
 import io.ostraka.node.apply.CommitIndex;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,7 +23,7 @@ final class EventLog implements AutoCloseable {
         }
     }
 
-    private final View view;
+    private final Snapshot snapshot;
     private final Position from;
     private final long upTo;
     private final OplogReader oplog;
@@ -38,14 +38,14 @@ final class EventLog implements AutoCloseable {
     private int segmentRead;
     private long ordinaryTime;
 
-    EventLog(View view, Position from, long upTo) {
-        this.view = view;
+    EventLog(Snapshot snapshot, Position from, long upTo) {
+        this.snapshot = snapshot;
         this.from = from;
         this.upTo = upTo;
         oplog = from.step() == 0
-                ? new OplogReader(view, from.time(), from.number())
-                : new OplogReader(view, from.time() + 1, 0);
-        commits = new CommitIndex(view.store(), from.time(), from.step());
+                ? new OplogReader(snapshot, from.time(), from.number())
+                : new OplogReader(snapshot, from.time() + 1, 0);
+        commits = new CommitIndex(snapshot.store(), from.time(), from.step());
         nextRow = oplog.next().orElse(null);
         segment = commits.next();
     }
@@ -78,7 +78,7 @@ final class EventLog implements AutoCloseable {
 
     private @Nullable Entry take(OplogRow row) {
         nextRow = oplog.next().orElse(null);
-        if (row.time() != ordinaryTime && CommitIndex.lists(view.store(), row.time())) {
+        if (row.time() != ordinaryTime && CommitIndex.lists(snapshot.store(), row.time())) {
             return null;
         }
         ordinaryTime = row.time();
@@ -100,7 +100,7 @@ final class EventLog implements AutoCloseable {
             return null;
         }
         if (segmentRows == null) {
-            segmentRows = new OplogReader(view, current.appliedTime(), current.first() + segmentRead);
+            segmentRows = new OplogReader(snapshot, current.appliedTime(), current.first() + segmentRead);
         }
         OplogRow row = segmentRows.next().orElseThrow();
         return new Entry(

@@ -19,7 +19,7 @@ import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -67,21 +67,22 @@ public final class AtomicWrite {
 
     /** Gives a collection the layout of its shard key, unless it has records. Only a change takes the exclusive lock. */
     public void adoptLayout(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
-        Function<View, Optional<CatalogChange.SetOrder>> change = view -> view.find(namespace)
-                .filter(entry -> entry.uuid().equals(uuid) && view.totals(entry).documents() == 0)
+        Function<Snapshot, Optional<CatalogChange.SetOrder>> change = snapshot -> snapshot.find(namespace)
+                .filter(entry ->
+                        entry.uuid().equals(uuid) && snapshot.totals(entry).documents() == 0)
                 .flatMap(entry -> {
                     Optional<RecordOrder> order = RecordOrder.choose(entry, Optional.of(key), units.format());
                     return order.equals(entry.order())
                             ? Optional.empty()
                             : Optional.of(new CatalogChange.SetOrder(entry.ident(), order));
                 });
-        try (LatestSnapshot snapshot = units.newSnapshot()) {
-            if (change.apply(snapshot.get()).isEmpty()) {
+        try (LatestSnapshot latest = units.newSnapshot()) {
+            if (change.apply(latest.get()).isEmpty()) {
                 return;
             }
         }
         run(List.of(namespace), List.of(), operation, write -> {
-            change.apply(write.view).ifPresent(write.changes::catalog);
+            change.apply(write.snapshot).ifPresent(write.changes::catalog);
             return true;
         });
     }
@@ -138,7 +139,7 @@ public final class AtomicWrite {
     /** A body's snapshot and changes. It is valid only while the body runs. Not thread-safe. */
     public final class Evaluation {
         private final WriteUnit unit;
-        private final View view;
+        private final Snapshot snapshot;
         private final Set<Namespace> collections;
         private final Set<Namespace> ownershipOf;
         private final ChangeList changes;
@@ -151,15 +152,15 @@ public final class AtomicWrite {
 
         private Evaluation(WriteUnit unit, Set<Namespace> collections, Set<Namespace> ownershipOf) {
             this.unit = unit;
-            view = unit.snapshot();
+            snapshot = unit.snapshot();
             changes = unit.changes();
             this.collections = collections;
             this.ownershipOf = ownershipOf;
         }
 
         /** The state before this evaluation. */
-        public View view() {
-            return view;
+        public Snapshot snapshot() {
+            return snapshot;
         }
 
         /** Returns the hybrid clock's reading. The commit has at least this cluster time. */
@@ -176,7 +177,7 @@ public final class AtomicWrite {
             Check.that(
                     collections.contains(namespace), "documents are read and written in collections that were named");
             CollectionEntry made = entries.get(namespace);
-            return made != null ? Optional.of(made) : view.catalog().find(namespace);
+            return made != null ? Optional.of(made) : snapshot.catalog().find(namespace);
         }
 
         /** Finds a document by its {@code _id}, including this evaluation's own writes. */
@@ -190,7 +191,7 @@ public final class AtomicWrite {
                 return Optional.of(pending);
             }
             return find(namespace)
-                    .flatMap(entry -> Lookup.byId(view, entry, id))
+                    .flatMap(entry -> Lookup.byId(snapshot, entry, id))
                     .map(found -> new Pending(found.id(), Optional.of(found.document())));
         }
 
@@ -207,7 +208,7 @@ public final class AtomicWrite {
             List<DocumentKeys> keys = unit.keys(entry, prepared);
             KeyString id = keys.getFirst().keys().iterator().next();
             Optional<Pending> existing = located(namespace, id);
-            UniqueCheck check = unique.computeIfAbsent(namespace, _ -> new UniqueCheck(view, entry));
+            UniqueCheck check = unique.computeIfAbsent(namespace, _ -> new UniqueCheck(snapshot, entry));
             if (existing.isPresent() && existing.get().document().isPresent()) {
                 RecordId record = existing.get().id();
                 RawDocument before = existing.get().document().get();
@@ -237,7 +238,7 @@ public final class AtomicWrite {
             CollectionEntry entry = find(namespace).orElseThrow();
             RawDocument before = existing.get().document().get();
             List<DocumentKeys> keys = unit.keys(entry, before);
-            unique.computeIfAbsent(namespace, _ -> new UniqueCheck(view, entry))
+            unique.computeIfAbsent(namespace, _ -> new UniqueCheck(snapshot, entry))
                     .free(existing.get().id(), keys);
             changes.delete(entry, existing.get().id(), before, keys, true);
             remember(namespace, key, new Pending(existing.get().id(), Optional.empty()));
@@ -263,7 +264,7 @@ public final class AtomicWrite {
             Check.that(
                     ownershipOf.contains(namespace) || collections.contains(namespace),
                     "ownership is changed of collections that were named");
-            return view.catalog()
+            return snapshot.catalog()
                     .find(namespace)
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
         }
@@ -289,13 +290,13 @@ public final class AtomicWrite {
             changes.catalog(new CatalogChange.Rename(source.ident(), copy));
             changes.catalog(new CatalogChange.SetUuid(source.ident(), uuid));
             changes.catalog(new CatalogChange.SetOwnership(source.ident(), Optional.of(ownership)));
-            changes.disown(source, view.totals(source).ownedSum());
+            changes.disown(source, snapshot.totals(source).ownedSum());
         }
 
         /** Gives a resharding copy a name that is free by now, and owns all its documents. Both names must be locked. */
         public void promote(Namespace target, Namespace by, Ownership ownership) {
             CollectionEntry source = owned(by);
-            Totals totals = view.totals(source);
+            Totals totals = snapshot.totals(source);
             changes.catalog(new CatalogChange.Rename(source.ident(), target));
             changes.catalog(new CatalogChange.SetOwnership(source.ident(), Optional.of(ownership)));
             changes.disown(source, totals.notOwned().negated());

@@ -7,7 +7,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -44,8 +44,8 @@ public final class CappedEviction {
             return false;
         }
         CollectionEntry.Capped limits = collection.capped().get();
-        View view = unit.snapshot();
-        Totals totals = view.totals(collection);
+        Snapshot snapshot = unit.snapshot();
+        Totals totals = snapshot.totals(collection);
         long bytes = totals.bytes() + addedBytes;
         long count = totals.documents() + addedDocuments;
         if (!limits.isOver(bytes, count)) {
@@ -55,7 +55,7 @@ public final class CappedEviction {
         int evicted = 0;
         long fullBytes = changes.bytes() + WriteLimits.PROPOSAL_KEY_BYTES;
         changes.setStatement(Optional.empty());
-        try (RecordCursor rows = view.stored(collection).scan()) {
+        try (RecordCursor rows = snapshot.stored(collection).scan()) {
             while (rows.next() && limits.isOver(bytes, count)) {
                 if (evicted++ == WriteLimits.PROPOSAL_DOCUMENTS || changes.bytes() > fullBytes) {
                     return true;
@@ -63,7 +63,7 @@ public final class CappedEviction {
                 RecordId id = rows.id();
                 RawDocument document = rows.document();
                 changes.delete(
-                        collection, id, document, unit.keys(collection, document), View.owns(collection, document));
+                        collection, id, document, unit.keys(collection, document), Snapshot.owns(collection, document));
                 bytes -= document.size();
                 count--;
             }

@@ -7,9 +7,9 @@ import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.prepared.PreparedLocks;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.IndexStore;
@@ -24,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 public final class PrimaryState {
     private final LockTables locks;
     private final PreparedLocks prepared;
-    private final Views views;
+    private final Snapshots snapshots;
     private final Map<Integer, AtomicLong> lastRecord = new ConcurrentHashMap<>();
     private final AtomicInteger lastIdent;
     private final int firstIdent;
@@ -36,13 +36,13 @@ public final class PrimaryState {
     private final DivergentKeys divergentKeys = new DivergentKeys();
     private final AtomicLong lastMany = new AtomicLong();
 
-    PrimaryState(Leadership leadership, Views views) {
+    PrimaryState(Leadership leadership, Snapshots snapshots) {
         locks = new LockTables(leadership);
-        this.views = views;
-        try (View view = views.open()) {
-            prepared = new PreparedLocks(locks, view);
+        this.snapshots = snapshots;
+        try (Snapshot snapshot = snapshots.open()) {
+            prepared = new PreparedLocks(locks, snapshot);
             firstIdent = prepared.highestIdent();
-            attempts = new WriteAttempts(view.time());
+            attempts = new WriteAttempts(snapshot.time());
             lastIdent = new AtomicInteger(firstIdent);
         }
     }
@@ -105,7 +105,7 @@ public final class PrimaryState {
     public int nextIdent(IndexDefinition index) {
         boolean padded = (index.isId() || index.unique())
                 && index.isOrdered()
-                && DataFormat.PADDED_UNIQUE_KEYS.isAllowedIn(StoredFormat.read(views));
+                && DataFormat.PADDED_UNIQUE_KEYS.isAllowedIn(StoredFormat.read(snapshots));
         return nextIdent() | (padded ? IndexStore.PADDED : 0);
     }
 
@@ -133,8 +133,8 @@ public final class PrimaryState {
     }
 
     private AtomicLong highestStored(int ident) {
-        try (View view = views.open()) {
-            long stored = MetaRows.highestNumber(view.store(), ident);
+        try (Snapshot snapshot = snapshots.open()) {
+            long stored = MetaRows.highestNumber(snapshot.store(), ident);
             return new AtomicLong(Math.max(stored, prepared.highestRecord(ident)));
         }
     }

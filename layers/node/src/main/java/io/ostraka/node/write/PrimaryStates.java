@@ -1,7 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
 import org.jspecify.annotations.NullMarked;
@@ -11,12 +11,12 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class PrimaryStates {
     private final ReplicaGroup group;
-    private final Views views;
+    private final Snapshots snapshots;
     private @Nullable PrimaryState latest;
 
-    PrimaryStates(ReplicaGroup group, Views views) {
+    PrimaryStates(ReplicaGroup group, Snapshots snapshots) {
         this.group = group;
-        this.views = views;
+        this.snapshots = snapshots;
     }
 
     /** Throws NotWritablePrimary on a secondary. */
@@ -24,7 +24,7 @@ final class PrimaryStates {
         Leadership leadership =
                 group.leadership().orElseThrow(() -> ErrorCode.NOT_WRITABLE_PRIMARY.because("not primary"));
         if (latest == null || !latest.leadership().equals(leadership)) {
-            latest = new PrimaryState(leadership, views);
+            latest = new PrimaryState(leadership, snapshots);
         }
         return latest;
     }

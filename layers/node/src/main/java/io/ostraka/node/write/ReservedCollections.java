@@ -12,7 +12,7 @@ import io.ostraka.core.placement.NamespaceKind;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import org.jspecify.annotations.NullMarked;
 
 /** Limits what clients may do to the server's own collections. {@link WriteChecks} applies it to every write. */
@@ -37,14 +37,15 @@ public final class ReservedCollections {
     }
 
     /** Throws if a client's operation may not change a namespace in this way. */
-    static void check(Views views, PlacementGuard guard, Operation operation, Namespace namespace, Access access) {
+    static void check(
+            Snapshots snapshots, PlacementGuard guard, Operation operation, Namespace namespace, Access access) {
         NamespaceKind kind = NamespaceKind.of(namespace);
         boolean misplaced =
                 namespace.database().equals("local") && !operation.database().equals("local");
         if ((kind == NamespaceKind.ORDINARY && !misplaced) || isInternal(operation)) {
             return;
         }
-        Catalog catalog = views.catalog();
+        Catalog catalog = snapshots.catalog();
         // Earlier releases stored collections under such names. They stay usable, so that they can be renamed.
         boolean stored = catalog.find(namespace).isPresent();
         if (misplaced && !stored) {

@@ -8,7 +8,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.lock.IndexKey;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -57,18 +57,18 @@ public final class ShardKeyChange {
     }
 
     /** Returns the records that already have this {@code _id} and the new shard key. */
-    public List<RecordId> conflicts(View view) {
+    public List<RecordId> conflicts(Snapshot snapshot) {
         // A migration may have brought the other document while the writer waited for its locks.
-        CollectionEntry current = view.catalog().byIdent(collection.ident()).orElse(collection);
-        return Lookup.all(view, current, id).stream()
+        CollectionEntry current = snapshot.catalog().byIdent(collection.ident()).orElse(collection);
+        return Lookup.all(snapshot, current, id).stream()
                 .filter(found -> Arrays.equals(pattern.keyOfStored(found.document()), newKey))
                 .map(StoredRecord::id)
                 .toList();
     }
 
     /** Throws DuplicateKey if a record conflicts. */
-    public void check(View view) {
-        if (!conflicts(view).isEmpty()) {
+    public void check(Snapshot snapshot) {
+        if (!conflicts(snapshot).isEmpty()) {
             throw UniqueCheck.duplicate(collection, collection.idIndex(), id);
         }
     }

@@ -6,7 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.lock.IndexKey;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.DuplicateKeys;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
@@ -20,14 +20,14 @@ import java.util.Map;
 import java.util.Set;
 
 /**
- * Whether keys are free, in a View and among the documents of the same proposal. The keys are locked by the caller. One
+ * Whether keys are free, in a snapshot and among the documents of the same proposal. The keys are locked by the caller. One
  * thread.
  */
 public final class UniqueCheck implements AutoCloseable {
 
     private record Taken(int index, KeyString key) {}
 
-    private final View view;
+    private final Snapshot snapshot;
     private final CollectionEntry collection;
     // What this proposal will have changed when a later document of it is looked at.
     private final Map<Taken, RecordId> taken = new HashMap<>();
@@ -38,17 +38,18 @@ public final class UniqueCheck implements AutoCloseable {
     /** The indexes that hold none of the announced keys. */
     private final Set<Integer> vacant = new HashSet<>();
 
-    public UniqueCheck(View view, CollectionEntry collection) {
-        this.view = view;
+    public UniqueCheck(Snapshot snapshot, CollectionEntry collection) {
+        this.snapshot = snapshot;
         this.collection = collection;
     }
 
-    /** A check of a collection as it stands in the View. */
-    public static UniqueCheck of(View view, CollectionEntry collection) {
-        return new UniqueCheck(view, view.catalog().byIdent(collection.ident()).orElseThrow());
+    /** A check of a collection as it stands in the snapshot. */
+    public static UniqueCheck of(Snapshot snapshot, CollectionEntry collection) {
+        return new UniqueCheck(
+                snapshot, snapshot.catalog().byIdent(collection.ident()).orElseThrow());
     }
 
-    /** The collection as it stands in the View. */
+    /** The collection as it stands in the snapshot. */
     public CollectionEntry collection() {
         return collection;
     }
@@ -119,7 +120,7 @@ public final class UniqueCheck implements AutoCloseable {
         if (vacant.contains(index.ident())) {
             return false;
         }
-        KeyLookup equal = looks.computeIfAbsent(index.ident(), _ -> view.lookup(index));
+        KeyLookup equal = looks.computeIfAbsent(index.ident(), _ -> snapshot.lookup(index));
         for (boolean on = equal.first(key.bytes()); on; on = equal.next()) {
             RecordId id = equal.record();
             if (!id.equals(own) && !id.equals(freed.get(name)) && counts(id)) {
@@ -140,8 +141,8 @@ public final class UniqueCheck implements AutoCloseable {
         if (collection.ownership().isEmpty()) {
             return true;
         }
-        return view.document(collection, id)
-                .filter(document -> View.owns(collection, document))
+        return snapshot.document(collection, id)
+                .filter(document -> Snapshot.owns(collection, document))
                 .isPresent();
     }
 
@@ -163,7 +164,7 @@ public final class UniqueCheck implements AutoCloseable {
                     .toList();
             if (own.size() > 1
                     && index.hasCurrentKeys()
-                    && looks.computeIfAbsent(index.ident(), _ -> view.lookup(index))
+                    && looks.computeIfAbsent(index.ident(), _ -> snapshot.lookup(index))
                             .isEmpty(Collections.min(own, order), Collections.max(own, order))) {
                 vacant.add(index.ident());
             }

@@ -6,7 +6,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.util.Optional;
 import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
@@ -14,11 +14,11 @@ import org.jspecify.annotations.NullMarked;
 /** Decides whether an operation may change a collection, by its name, its UUID and this shard's placement. Thread-safe. */
 @NullMarked
 public final class WriteChecks {
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
 
-    public WriteChecks(Views views, PlacementGuard guard) {
-        this.views = views;
+    public WriteChecks(Snapshots snapshots, PlacementGuard guard) {
+        this.snapshots = snapshots;
         this.guard = guard;
     }
 
@@ -28,7 +28,7 @@ public final class WriteChecks {
 
     /** Returns a watch with which a write waits for the end of a migration's critical section. */
     public CatalogWatch watch(Operation operation, Namespace namespace) {
-        return views.watch(operation, () -> guard.waits(operation, namespace));
+        return snapshots.watch(operation, () -> guard.waits(operation, namespace));
     }
 
     /** Checks that a write may run on this collection. The caller holds the collection lock. */
@@ -56,7 +56,7 @@ public final class WriteChecks {
 
     /** Rejects a client's change of a reserved collection. It needs no lock. */
     public void checkAccess(Operation operation, Namespace namespace, ReservedCollections.Access access) {
-        ReservedCollections.check(views, guard, operation, namespace, access);
+        ReservedCollections.check(snapshots, guard, operation, namespace, access);
     }
 
     private void checkUuid(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
@@ -68,7 +68,7 @@ public final class WriteChecks {
             throw CollectionUuid.mismatch(
                     namespace,
                     expected.get(),
-                    views.catalog().find(expected.get()).map(CollectionEntry::namespace));
+                    snapshots.catalog().find(expected.get()).map(CollectionEntry::namespace));
         }
     }
 }

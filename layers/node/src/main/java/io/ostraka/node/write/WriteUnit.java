@@ -8,7 +8,7 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.view.LatestSnapshot;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.function.Consumer;
 import org.bson.BsonTimestamp;
@@ -57,7 +57,7 @@ public final class WriteUnit implements AutoCloseable {
      * Returns a snapshot with every write that held one of this unit's locks earlier, but without this unit's own changes. It is
      * valid until the next call or the commit, and the caller must not close it.
      */
-    public View snapshot() {
+    public Snapshot snapshot() {
         return snapshot.get();
     }
 

@@ -4,7 +4,7 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.view.LatestSnapshot;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replication.ReplicaGroup;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -12,7 +12,7 @@ import org.jspecify.annotations.NullMarked;
 /** Begins the {@link WriteUnit}s of one member. Thread-safe. */
 @NullMarked
 public final class WriteUnits {
-    private final Views views;
+    private final Snapshots snapshots;
     private final PrimaryStates primaries;
     private final Proposer proposer;
     private final Indexer indexer;
@@ -22,21 +22,21 @@ public final class WriteUnits {
     /** @param format supplies the data format version that may be written */
     public WriteUnits(
             ReplicaGroup group,
-            Views views,
+            Snapshots snapshots,
             HybridClock clock,
             WriteAdmission admission,
             Indexer indexer,
             IntSupplier format) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.indexer = indexer;
         this.format = format;
-        primaries = new PrimaryStates(group, views);
+        primaries = new PrimaryStates(group, snapshots);
         proposer = new Proposer(group, clock, admission);
         fromMigrate = false;
     }
 
     private WriteUnits(WriteUnits ordinary) {
-        views = ordinary.views;
+        snapshots = ordinary.snapshots;
         primaries = ordinary.primaries;
         proposer = ordinary.proposer;
         indexer = ordinary.indexer;
@@ -66,7 +66,7 @@ public final class WriteUnits {
 
     /** Returns a snapshot that the search for a document can share with the unit that writes it. */
     public LatestSnapshot newSnapshot() {
-        return new LatestSnapshot(views);
+        return new LatestSnapshot(snapshots);
     }
 
     /** Returns the current period as primary. Throws NotWritablePrimary on a secondary. */
@@ -75,7 +75,7 @@ public final class WriteUnits {
     }
 
     public Catalog catalog() {
-        return views.catalog();
+        return snapshots.catalog();
     }
 
     /** The data format version that may be written. */

@@ -15,8 +15,8 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Engine;
@@ -137,8 +137,8 @@ class BatchTimesTest {
     private List<Long> numbersAt(long time, Family family) {
         int ident = family == Family.RECORDS ? 1 : 2;
         List<Long> numbers = new ArrayList<>();
-        try (View view = new Views(engine, machine).at(time).orElseThrow();
-                Rows rows = view.store().rows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1))) {
+        try (Snapshot snapshot = new Snapshots(engine, machine).at(time).orElseThrow();
+                Rows rows = snapshot.store().rows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1))) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 numbers.add(RecordId.numberAtEnd(rows.key()));
             }
@@ -147,8 +147,8 @@ class BatchTimesTest {
     }
 
     private long countAt(long time) {
-        try (View view = new Views(engine, machine).at(time).orElseThrow()) {
-            return view.totals(COLLECTION).documents();
+        try (Snapshot snapshot = new Snapshots(engine, machine).at(time).orElseThrow()) {
+            return snapshot.totals(COLLECTION).documents();
         }
     }
 

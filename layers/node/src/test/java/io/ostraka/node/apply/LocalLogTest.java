@@ -18,11 +18,11 @@ import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.StoreSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -116,8 +116,8 @@ class LocalLogTest {
                 .toList();
         assertThat(updates).allMatch(update -> update.proposal().length < 500);
         machine.apply(updates);
-        try (ReadView view = engine.read()) {
-            assertThat(new RecordStore(1).get(view, RecordId.of(1)))
+        try (StoreSnapshot snapshot = engine.read()) {
+            assertThat(new RecordStore(1).get(snapshot, RecordId.of(1)))
                     .isEqualTo(documents.getFirst().toByteArray());
         }
         assertRecoversLiveState(image);
@@ -165,8 +165,8 @@ class LocalLogTest {
     private static List<ByteBuffer> rows(Engine engine) {
         List<ByteBuffer> all = new ArrayList<>();
         for (Family family : EnumSet.complementOf(EnumSet.of(Family.UNDO))) {
-            try (ReadView view = engine.read();
-                    Rows rows = view.rows(family, new byte[] {0}, new byte[] {-1})) {
+            try (StoreSnapshot snapshot = engine.read();
+                    Rows rows = snapshot.rows(family, new byte[] {0}, new byte[] {-1})) {
                 for (boolean found = rows.first(); found; found = rows.next()) {
                     all.add(ByteBuffer.wrap(rows.key()));
                     // The history's buckets depend on when a member applies the entries.

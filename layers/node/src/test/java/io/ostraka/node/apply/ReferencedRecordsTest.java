@@ -17,19 +17,19 @@ import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
 import io.ostraka.node.legacy.OplogReference;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -79,14 +79,14 @@ class ReferencedRecordsTest {
             machine = StateMachine.open(engine, new HybridClock(Clock.SYSTEM), INCARNATION);
         }
 
-        View view() {
-            return new Views(engine, machine).open();
+        Snapshot snapshot() {
+            return new Snapshots(engine, machine).open();
         }
 
         List<byte[]> values(Family family, byte[] from, byte[] to) {
             List<byte[]> values = new ArrayList<>();
-            try (ReadView view = engine.read();
-                    Rows rows = view.rows(family, from, to)) {
+            try (StoreSnapshot snapshot = engine.read();
+                    Rows rows = snapshot.rows(family, from, to)) {
                 for (boolean found = rows.first(); found; found = rows.next()) {
                     values.add(rows.value());
                 }
@@ -125,7 +125,7 @@ class ReferencedRecordsTest {
         assertThat(referring.values(Family.OPLOG))
                 .singleElement()
                 .satisfies(entry -> assertThat(entry.length).isLessThan(300));
-        try (View before = referring.view()) {
+        try (Snapshot before = referring.snapshot()) {
             List<OplogRow> expected = oplog(before);
             propose(changes -> delete(changes, collection, 1));
             apply();
@@ -291,20 +291,23 @@ class ReferencedRecordsTest {
 
     /** Rewrites the new entries of large inserts as the format 5 release stores them. */
     private boolean storeAsReferences() {
-        try (View view = referring.view();
-                Rows rows = view.store().rows(Family.OPLOG, OplogRow.key(convertedUpTo + 1, 0), new byte[] {-1});
+        try (Snapshot snapshot = referring.snapshot();
+                Rows rows = snapshot.store().rows(Family.OPLOG, OplogRow.key(convertedUpTo + 1, 0), new byte[] {-1});
                 Batch rewritten = referring.engine.batch()) {
-            convertedUpTo = view.time();
+            convertedUpTo = snapshot.time();
             for (boolean found = rows.first(); found; found = rows.next()) {
                 byte[] stored = rows.value();
-                List<OplogRow> run = OplogRun.decode(0, 0, stored, id -> OplogImages.read(view.store(), id));
+                List<OplogRow> run = OplogRun.decode(0, 0, stored, id -> OplogImages.read(snapshot.store(), id));
                 OplogRow row = run.getFirst();
                 RecordId id = row.header().recordId().orElseThrow();
-                Optional<CollectionEntry> collection = view.find(row.header().namespace());
+                Optional<CollectionEntry> collection =
+                        snapshot.find(row.header().namespace());
                 if (run.size() == 1
                         && stored.length > LARGE
                         && row.header().kind() == OplogRow.Kind.INSERT
-                        && collection.flatMap(entry -> view.document(entry, id)).equals(row.after())) {
+                        && collection
+                                .flatMap(entry -> snapshot.document(entry, id))
+                                .equals(row.after())) {
                     byte[] record = new RecordStore(collection.orElseThrow().ident()).key(id);
                     int size = row.after().orElseThrow().size();
                     int kept = stored.length - size - 1;
@@ -333,9 +336,9 @@ class ReferencedRecordsTest {
         referring = new Store(true);
     }
 
-    private static List<OplogRow> oplog(View view) {
+    private static List<OplogRow> oplog(Snapshot snapshot) {
         List<OplogRow> entries = new ArrayList<>();
-        try (OplogReader reader = new OplogReader(view, 0, 0)) {
+        try (OplogReader reader = new OplogReader(snapshot, 0, 0)) {
             for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
                 entries.add(row.get());
             }
@@ -344,8 +347,8 @@ class ReferencedRecordsTest {
     }
 
     private void assertSameOplog() {
-        try (View actual = referring.view();
-                View expected = plain.view()) {
+        try (Snapshot actual = referring.snapshot();
+                Snapshot expected = plain.snapshot()) {
             assertThat(oplog(actual).equals(oplog(expected))).isTrue();
         }
     }

@@ -6,9 +6,9 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.StoreSnapshot;
 import io.ostraka.storage.StoredKey;
 import java.nio.file.Path;
 import org.junit.jupiter.api.Test;
@@ -27,15 +27,15 @@ class UndoWriterTest {
     }
 
     private static boolean keepsDeletion(Engine engine, long time, int bytes, long room) {
-        try (ReadView view = engine.read();
+        try (StoreSnapshot snapshot = engine.read();
                 Batch batch = engine.batch()) {
-            UndoWriter undo = new UndoWriter(batch, new History(view, Clock.SYSTEM), () -> room, time);
+            UndoWriter undo = new UndoWriter(batch, new History(snapshot, Clock.SYSTEM), () -> room, time);
             undo.add(Family.RECORDS, new StoredKey(new byte[12]), time + 1, () -> new byte[bytes], null);
             undo.finish();
             var _ = engine.write(batch);
         }
-        try (ReadView view = engine.read()) {
-            return History.since(view, time).isPresent();
+        try (StoreSnapshot snapshot = engine.read()) {
+            return History.since(snapshot, time).isPresent();
         }
     }
 }

@@ -6,7 +6,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.IndexStore;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -32,7 +32,7 @@ class GarbageSurveyTest {
             assertThat(survey(test)).isEmpty();
 
             Namespace dropped = new Namespace("test", "c1");
-            int ident = test.member().views().catalog().get(dropped).ident();
+            int ident = test.member().snapshots().catalog().get(dropped).ident();
             test.member().collections().change(dropped, test.operation(), (unit, _) -> {
                 unit.changes().catalog(new CatalogChange.Drop(ident));
                 return true;
@@ -58,8 +58,8 @@ class GarbageSurveyTest {
     }
 
     private static List<Garbage> survey(TestMember test) {
-        try (View view = test.member().view()) {
-            return new GarbageSurvey(test.member().engine(), view, false, new HashMap<>()).run(Set.of());
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return new GarbageSurvey(test.member().engine(), snapshot, false, new HashMap<>()).run(Set.of());
         }
     }
 }

@@ -11,7 +11,7 @@ import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.QueryLimits;
@@ -43,7 +43,7 @@ class SeriesExpiryTest {
         test = new TestMember(directory);
         monitor = new TtlMonitor(
                 test.member().writeUnits(),
-                test.member().views(),
+                test.member().snapshots(),
                 PlacementGuard.OPEN,
                 test.member().background(),
                 test.member().editor(),
@@ -84,16 +84,17 @@ class SeriesExpiryTest {
         new SeriesSealer(
                         test.member().writeUnits(),
                         PlacementGuard.OPEN,
-                        test.member().views().catalog().get(SERIES),
+                        test.member().snapshots().catalog().get(SERIES),
                         test.operation())
                 .runThoroughly(test.member().background());
     }
 
     private void assertRemaining(long count) {
-        try (View view = test.member().view()) {
-            CollectionEntry series = view.catalog().get(SERIES);
-            assertThat(view.totals(series).documents()).isEqualTo(count);
-            assertThat(new Validation(view, series, test.member().writeUnits().indexer(), test.operation())
+        try (Snapshot snapshot = test.member().snapshot()) {
+            CollectionEntry series = snapshot.catalog().get(SERIES);
+            assertThat(snapshot.totals(series).documents()).isEqualTo(count);
+            assertThat(new Validation(
+                                    snapshot, series, test.member().writeUnits().indexer(), test.operation())
                             .run()
                             .errors())
                     .isEmpty();
@@ -106,9 +107,9 @@ class SeriesExpiryTest {
         insert(1, 0, 2_100);
         seal();
         assertThat(monitor.expire(test.operation())).isEqualTo(2_100);
-        try (View view = test.member().view();
+        try (Snapshot snapshot = test.member().snapshot();
                 BlockCursor cursor = new SeriesCursor(
-                        view.store(), view.catalog().get(SERIES).ident())) {
+                        snapshot.store(), snapshot.catalog().get(SERIES).ident())) {
             assertThat(cursor.peek(new byte[0], false))
                     .as("a block or a deletion marker")
                     .isNull();

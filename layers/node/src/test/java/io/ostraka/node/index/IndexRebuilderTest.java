@@ -10,8 +10,8 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.view.CollectionSource;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
@@ -65,17 +65,17 @@ class IndexRebuilderTest {
                 return true;
             });
             test.reopen();
-            Views views = test.member().views();
-            for (long seen = views.progress().catalogChanges();
-                    CollectionSource.indexes(views.catalog().get(USERS)).size() < 3;
-                    seen = views.progress().catalogChanges()) {
-                test.operation().await(views.progress().catalogChangeAfter(seen));
+            Snapshots snapshots = test.member().snapshots();
+            for (long seen = snapshots.progress().catalogChanges();
+                    CollectionSource.indexes(snapshots.catalog().get(USERS)).size() < 3;
+                    seen = snapshots.progress().catalogChanges()) {
+                test.operation().await(snapshots.progress().catalogChangeAfter(seen));
             }
             test.insert(USERS, "{_id: 'A', t: 'duplicate of a'}");
-            try (View view = views.open()) {
+            try (Snapshot snapshot = snapshots.open()) {
                 Validation validation = new Validation(
-                                view,
-                                view.catalog().get(USERS),
+                                snapshot,
+                                snapshot.catalog().get(USERS),
                                 test.member().writeUnits().indexer(),
                                 test.operation())
                         .run();
@@ -103,10 +103,10 @@ class IndexRebuilderTest {
 
             test.member().indexes().resume(test.operation());
 
-            try (View view = test.member().view()) {
+            try (Snapshot snapshot = test.member().snapshot()) {
                 Validation found = new Validation(
-                                view,
-                                view.catalog().get(USERS),
+                                snapshot,
+                                snapshot.catalog().get(USERS),
                                 test.member().writeUnits().indexer(),
                                 test.operation())
                         .run();
@@ -136,15 +136,15 @@ class IndexRebuilderTest {
                 return true;
             });
             test.reopen();
-            Views views = test.member().views();
-            for (long seen = views.progress().catalogChanges();
-                    CollectionSource.indexes(views.catalog().get(USERS)).size() < 2;
-                    seen = views.progress().catalogChanges()) {
-                test.operation().await(views.progress().catalogChangeAfter(seen));
+            Snapshots snapshots = test.member().snapshots();
+            for (long seen = snapshots.progress().catalogChanges();
+                    CollectionSource.indexes(snapshots.catalog().get(USERS)).size() < 2;
+                    seen = snapshots.progress().catalogChanges()) {
+                test.operation().await(snapshots.progress().catalogChangeAfter(seen));
             }
-            try (View view = views.open();
-                    Rows rows =
-                            view.entries(view.catalog().get(USERS).index("a").orElseThrow())) {
+            try (Snapshot snapshot = snapshots.open();
+                    Rows rows = snapshot.entries(
+                            snapshot.catalog().get(USERS).index("a").orElseThrow())) {
                 List<Long> records = new ArrayList<>();
                 for (boolean on = rows.first(); on; on = rows.next()) {
                     records.add(IndexStore.recordId(rows.key()).number());

@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -31,8 +31,8 @@ class ShardKeyIndexTest {
             test.member().indexes().create(USERS, indexes, test.operation());
             test.insert(USERS, "{_id: 1, k: 1}", "{_id: 2, k: 2}", "{_id: 3, k: 3}");
             byte[] position;
-            try (View view = test.member().view();
-                    RecordCursor records = scan(view, Optional.empty())) {
+            try (Snapshot snapshot = test.member().snapshot();
+                    RecordCursor records = scan(snapshot, Optional.empty())) {
                 assertThat(records.next()).isTrue();
                 position = records.position();
             }
@@ -40,8 +40,8 @@ class ShardKeyIndexTest {
             test.insert(USERS, "{_id: 4, k: 4, c: [1, 2]}");
 
             List<Integer> rest = new ArrayList<>();
-            try (View view = test.member().view();
-                    RecordCursor records = scan(view, Optional.of(position))) {
+            try (Snapshot snapshot = test.member().snapshot();
+                    RecordCursor records = scan(snapshot, Optional.of(position))) {
                 while (records.next()) {
                     rest.add(records.document().find("_id").int32());
                 }
@@ -50,7 +50,9 @@ class ShardKeyIndexTest {
         }
     }
 
-    private static RecordCursor scan(View view, Optional<byte[]> after) {
-        return view.stored(view.catalog().get(USERS)).requireShardKeyIndex(KEY).scan(ALL, after);
+    private static RecordCursor scan(Snapshot snapshot, Optional<byte[]> after) {
+        return snapshot.stored(snapshot.catalog().get(USERS))
+                .requireShardKeyIndex(KEY)
+                .scan(ALL, after);
     }
 }

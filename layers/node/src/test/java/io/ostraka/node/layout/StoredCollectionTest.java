@@ -18,7 +18,7 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
@@ -78,7 +78,7 @@ class StoredCollectionTest {
     private final Set<RawDocument> model = new HashSet<>();
     private TestMember test;
     private CollectionEntry entry;
-    private View view;
+    private Snapshot snapshot;
     private StoredCollection stored;
     private int nextId;
 
@@ -101,23 +101,23 @@ class StoredCollectionTest {
                 Optional.of(all).filter(_ -> kind == Kind.KEY_ORDER));
         test.member().collections().create(THINGS, definition, test.operation());
         insert(1_500);
-        entry = test.member().views().catalog().get(THINGS);
+        entry = test.member().snapshots().catalog().get(THINGS);
         if (entry.isTimeSeries()) {
             new SeriesSealer(test.member().writeUnits(), PlacementGuard.OPEN, entry, test.operation())
                     .runThoroughly(test.member().background());
         }
         deleteSome();
         insert(200);
-        view = test.member().view();
-        entry = view.catalog().get(THINGS);
-        stored = view.stored(entry);
+        snapshot = test.member().snapshot();
+        entry = snapshot.catalog().get(THINGS);
+        stored = snapshot.stored(entry);
         assertThat(stored.layout()).isInstanceOf(kind.layout);
-        assertThat(view.store().isSealed(entry.ident())).isEqualTo(entry.isTimeSeries());
+        assertThat(snapshot.store().isSealed(entry.ident())).isEqualTo(entry.isTimeSeries());
     }
 
     @AfterEach
     void close() {
-        view.close();
+        snapshot.close();
         test.close();
     }
 

@@ -7,7 +7,7 @@ import io.ostraka.core.check.CheckedMode;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.IndexDefinition;
 import java.io.BufferedReader;
 import java.io.IOException;
@@ -47,21 +47,22 @@ class CrashTest {
         for (int round = 0; round < ROUNDS; round++) {
             acknowledged.addAll(writeUntilKilled(data, round * 10_000_000));
             try (TestMember test = new TestMember(data);
-                    View view = test.member().view()) {
-                CollectionEntry users = view.catalog().get(USERS);
-                Map<Integer, Integer> groups = groups(view, users);
+                    Snapshot snapshot = test.member().snapshot()) {
+                CollectionEntry users = snapshot.catalog().get(USERS);
+                Map<Integer, Integer> groups = groups(snapshot, users);
                 assertThat(groups.keySet()).containsAll(acknowledged);
                 assertThat(groups.values()).as("a batch is there as a whole").allMatch(size -> size == 7);
-                Validation found =
-                        new Validation(view, users, test.member().writeUnits().indexer(), test.operation()).run();
+                Validation found = new Validation(
+                                snapshot, users, test.member().writeUnits().indexer(), test.operation())
+                        .run();
                 assertThat(found.errors()).isEmpty();
             }
         }
     }
 
-    private static Map<Integer, Integer> groups(View view, CollectionEntry users) {
+    private static Map<Integer, Integer> groups(Snapshot snapshot, CollectionEntry users) {
         Map<Integer, Integer> groups = new TreeMap<>();
-        try (RecordCursor rows = view.stored(users).scan()) {
+        try (RecordCursor rows = snapshot.stored(users).scan()) {
             while (rows.next()) {
                 groups.merge(rows.document().find("group").int32(), 1, Integer::sum);
             }

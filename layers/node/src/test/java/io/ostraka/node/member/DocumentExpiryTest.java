@@ -6,7 +6,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.node.expiry.TtlMonitor;
 import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
 import java.util.Collections;
@@ -34,7 +34,7 @@ class DocumentExpiryTest {
     private static TtlMonitor monitor(TestMember test) {
         return new TtlMonitor(
                 test.member().writeUnits(),
-                test.member().views(),
+                test.member().snapshots(),
                 PlacementGuard.OPEN,
                 test.member().background(),
                 test.member().editor(),
@@ -43,8 +43,8 @@ class DocumentExpiryTest {
     }
 
     private static long count(TestMember test) {
-        try (View view = test.member().view()) {
-            return view.totals(view.catalog().get(USERS)).documents();
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return snapshot.totals(snapshot.catalog().get(USERS)).documents();
         }
     }
 

@@ -9,7 +9,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.plan.FindQuery;
 import java.nio.file.Path;
@@ -24,7 +24,7 @@ import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-/** A look-up by {@code _id} finds what its View has, whatever was found before and since. */
+/** A look-up by {@code _id} finds what its snapshot has, whatever was found before and since. */
 class LookupTest {
     private static final List<String> IDS = List.of(
             "1", "1.5", "0.0", "'a'", "'A'", "null", "{a: 1, b: 2}", "{b: 2, a: 1}", "{$numberDecimal: 'NaN'}", "true");
@@ -32,7 +32,7 @@ class LookupTest {
     private static final List<String> EQUAL =
             List.of("{$numberDecimal: '1.0'}", "{$numberDecimal: '1.50'}", "{$numberLong: '0'}");
 
-    private record Moment(View view, Map<Integer, RawDocument> documents) {}
+    private record Moment(Snapshot snapshot, Map<Integer, RawDocument> documents) {}
 
     @Test
     void everyViewHasItsOwnAnswers(@TempDir Path folder) {
@@ -55,27 +55,27 @@ class LookupTest {
                             .editor()
                             .one(USERS, selection, _ -> Optional.empty(), Optional.empty(), operation);
                 }
-                moments.add(new Moment(test.member().view(), new TreeMap<>(now)));
+                moments.add(new Moment(test.member().snapshot(), new TreeMap<>(now)));
                 moments.forEach(LookupTest::check);
                 if (moments.size() > 5) {
-                    moments.remove().view.close();
+                    moments.remove().snapshot.close();
                 }
             }
-            moments.forEach(moment -> moment.view.close());
+            moments.forEach(moment -> moment.snapshot.close());
         }
     }
 
     private static void check(Moment moment) {
         for (int id = 0; id < IDS.size(); id++) {
-            assertThat(find(moment.view, IDS.get(id))).isEqualTo(Optional.ofNullable(moment.documents.get(id)));
+            assertThat(find(moment.snapshot, IDS.get(id))).isEqualTo(Optional.ofNullable(moment.documents.get(id)));
         }
         for (int id = 0; id < EQUAL.size(); id++) {
-            assertThat(find(moment.view, EQUAL.get(id))).isEqualTo(Optional.ofNullable(moment.documents.get(id)));
+            assertThat(find(moment.snapshot, EQUAL.get(id))).isEqualTo(Optional.ofNullable(moment.documents.get(id)));
         }
     }
 
-    private static Optional<RawDocument> find(View view, String id) {
+    private static Optional<RawDocument> find(Snapshot snapshot, String id) {
         KeyString key = KeyString.of(BsonDocument.parse("{_id: " + id + "}").get("_id"));
-        return Lookup.byId(view, view.catalog().get(USERS), key).map(StoredRecord::document);
+        return Lookup.byId(snapshot, snapshot.catalog().get(USERS), key).map(StoredRecord::document);
     }
 }

@@ -14,7 +14,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
@@ -48,9 +48,9 @@ class MemberTest {
     }
 
     private Optional<RawDocument> byId(BsonValue id) {
-        try (View view = test.member().view()) {
-            return view.find(USERS)
-                    .flatMap(users -> Lookup.byId(view, users, KeyString.of(id)))
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return snapshot.find(USERS)
+                    .flatMap(users -> Lookup.byId(snapshot, users, KeyString.of(id)))
                     .map(StoredRecord::document);
         }
     }
@@ -68,9 +68,9 @@ class MemberTest {
         test.reopen();
         assertThat(byId(new BsonInt32(2))).isPresent();
         assertThat(byId(new BsonInt32(3))).isEmpty();
-        try (View view = test.member().view()) {
-            assertThat(view.totals(view.catalog().get(USERS)).owned()).isEqualTo(2);
-            assertThat(view.totals(view.catalog().get(USERS)).bytes())
+        try (Snapshot snapshot = test.member().snapshot()) {
+            assertThat(snapshot.totals(snapshot.catalog().get(USERS)).owned()).isEqualTo(2);
+            assertThat(snapshot.totals(snapshot.catalog().get(USERS)).bytes())
                     .isEqualTo(document("{_id: 1, a: 'x'}").size()
                             + document("{_id: 2}").size());
         }
@@ -117,11 +117,11 @@ class MemberTest {
                         .create(USERS, List.of(index("{key: {b: 1}, name: 'b_1', unique: true}")), test.operation()))
                 .isInstanceOfSatisfying(
                         CommandException.class, e -> assertThat(e.code()).isEqualTo(DUPLICATE_KEY));
-        try (View view = test.member().view()) {
-            assertThat(view.catalog().get(USERS).indexes())
+        try (Snapshot snapshot = test.member().snapshot()) {
+            assertThat(snapshot.catalog().get(USERS).indexes())
                     .extracting(i -> i.name())
                     .containsExactly("_id_", "a_1");
-            assertThat(view.catalog().get(USERS).index("a_1").orElseThrow().multikey() & 1)
+            assertThat(snapshot.catalog().get(USERS).index("a_1").orElseThrow().multikey() & 1)
                     .isEqualTo(1);
         }
     }
@@ -139,8 +139,9 @@ class MemberTest {
         }
         assertThat(outcomes).hasSize(100);
         assertThat(outcomes.stream().mapToInt(InsertOutcome::inserted).sum()).isEqualTo(1);
-        try (View view = test.member().view()) {
-            assertThat(view.totals(view.catalog().get(USERS)).documents()).isEqualTo(1);
+        try (Snapshot snapshot = test.member().snapshot()) {
+            assertThat(snapshot.totals(snapshot.catalog().get(USERS)).documents())
+                    .isEqualTo(1);
         }
     }
 
@@ -168,10 +169,13 @@ class MemberTest {
         });
         assertThat(deleted).isTrue();
         test.reopen();
-        try (View view = test.member().view()) {
-            assertThat(view.totals(view.catalog().get(chunks)).documents()).isEqualTo(2);
-            assertThat(view.totals(view.catalog().get(versions)).documents()).isEqualTo(1);
-            assertThat(Lookup.byId(view, view.catalog().get(chunks), KeyString.of(new org.bson.BsonString("b"))))
+        try (Snapshot snapshot = test.member().snapshot()) {
+            assertThat(snapshot.totals(snapshot.catalog().get(chunks)).documents())
+                    .isEqualTo(2);
+            assertThat(snapshot.totals(snapshot.catalog().get(versions)).documents())
+                    .isEqualTo(1);
+            assertThat(Lookup.byId(
+                            snapshot, snapshot.catalog().get(chunks), KeyString.of(new org.bson.BsonString("b"))))
                     .hasValueSatisfying(
                             found -> assertThat(found.document().get("n")).isEqualTo(new BsonInt32(2)));
         }
@@ -179,10 +183,10 @@ class MemberTest {
 
     @Test
     void theOplogHoldsWhatHappenedInOrder() {
-        long start = test.member().views().time() + 1;
+        long start = test.member().snapshots().time() + 1;
         test.insert(USERS, "{_id: 1}", "{_id: 2}");
-        try (View view = test.member().view();
-                OplogReader reader = new OplogReader(view, start, 0)) {
+        try (Snapshot snapshot = test.member().snapshot();
+                OplogReader reader = new OplogReader(snapshot, start, 0)) {
             assertThat(reader.next())
                     .hasValueSatisfying(row -> assertThat(row.header().kind()).isEqualTo(OplogRow.Kind.COMMAND));
             OplogRow first = reader.next().orElseThrow();
@@ -192,14 +196,14 @@ class MemberTest {
             assertThat(second.time()).as("one proposal, one time").isEqualTo(first.time());
             assertThat(second.number()).isEqualTo(first.number() + 1);
             assertThat(reader.next()).isEmpty();
-            assertThat(view.time()).isEqualTo(second.time());
+            assertThat(snapshot.time()).isEqualTo(second.time());
         }
     }
 
     @Test
     void aDroppedCollectionIsGoneAndItsViewsKeepIt() {
         test.insert(USERS, "{_id: 1}");
-        try (View before = test.member().view()) {
+        try (Snapshot before = test.member().snapshot()) {
             assertThat(test.member().collections().drop(USERS, test.operation()))
                     .isTrue();
             assertThat(Lookup.byId(before, before.catalog().get(USERS), KeyString.of(new BsonInt32(1))))

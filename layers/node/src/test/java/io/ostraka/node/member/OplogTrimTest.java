@@ -7,7 +7,7 @@ import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.nio.file.Path;
 import java.util.concurrent.atomic.AtomicLong;
 import org.junit.jupiter.api.Test;
@@ -22,8 +22,8 @@ class OplogTrimTest {
     Path folder;
 
     private static long oldest(TestMember test) {
-        try (View view = test.member().view()) {
-            return OplogReader.oldest(view);
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return OplogReader.oldest(snapshot);
         }
     }
 
@@ -37,12 +37,12 @@ class OplogTrimTest {
     void oldRowsGoButNotThoseSomebodyFollows() throws InterruptedException {
         try (TestMember test = new TestMember(folder.resolve("data"))) {
             write(test, 0, 10);
-            long followed = test.member().views().time();
+            long followed = test.member().snapshots().time();
             Task task = test.member().taskRunner().newScope().task("truncation");
             AtomicLong retention = new AtomicLong(3_600_000);
             OplogTruncator trim = new OplogTruncator(
                     test.member().writeUnits(),
-                    test.member().views(),
+                    test.member().snapshots(),
                     test.member().settings().clock(),
                     () -> new OplogTruncator.Limits(2_000_000, 500_000, retention.get()),
                     () -> followed);

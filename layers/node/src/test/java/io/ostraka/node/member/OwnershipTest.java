@@ -33,7 +33,7 @@ import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.session.StatementRecorder;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.SessionRecord;
@@ -109,16 +109,16 @@ class OwnershipTest {
     }
 
     private List<RawDocument> find(String filter) {
-        try (View view = test.member().view();
+        try (Snapshot snapshot = test.member().snapshot();
                 Execution execution = selection(filter, test.operation())
-                        .open(view, view.catalog().get(USERS))) {
+                        .open(snapshot, snapshot.catalog().get(USERS))) {
             return execution.documents().toList();
         }
     }
 
     private Totals totals() {
-        try (View view = test.member().view()) {
-            return view.totals(view.catalog().get(USERS));
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return snapshot.totals(snapshot.catalog().get(USERS));
         }
     }
 
@@ -131,10 +131,10 @@ class OwnershipTest {
     }
 
     private void validate() {
-        try (View view = test.member().view()) {
+        try (Snapshot snapshot = test.member().snapshot()) {
             assertThat(new Validation(
-                                    view,
-                                    view.catalog().get(USERS),
+                                    snapshot,
+                                    snapshot.catalog().get(USERS),
                                     test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
@@ -161,7 +161,7 @@ class OwnershipTest {
     }
 
     private MigrationWriter.Target into(int from, int to) {
-        UUID uuid = test.member().views().catalog().get(USERS).uuid();
+        UUID uuid = test.member().snapshots().catalog().get(USERS).uuid();
         return new MigrationWriter.Target(USERS, uuid, range(from, to));
     }
 
@@ -315,7 +315,7 @@ class OwnershipTest {
     void aBlockedRangeHoldsWritersUntilItIsGivenOrFreed() throws Exception {
         test.insert(USERS, "{_id: 1, x: 5}", "{_id: 2, x: 50}");
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
-        int collection = test.member().views().catalog().get(USERS).ident();
+        int collection = test.member().snapshots().catalog().get(USERS).ident();
         test.member().writeUnits().primary().locks().drain(collection, range(0, 10), test.operation());
         assertThat(test.insert(USERS, "{_id: 3, x: 51}").inserted())
                 .as("outside of the range")
@@ -388,10 +388,10 @@ class OwnershipTest {
     }
 
     private LockSet lockOnlyDocument() {
-        try (View view = test.member().view()) {
-            var collection = view.catalog().get(USERS);
+        try (Snapshot snapshot = test.member().snapshot()) {
+            var collection = snapshot.catalog().get(USERS);
             RecordId id = selection("{}", test.operation())
-                    .first(view, collection)
+                    .first(snapshot, collection)
                     .orElseThrow()
                     .id();
             LockSet locks = test.member().writeUnits().primary().locks().begin();
@@ -465,7 +465,7 @@ class OwnershipTest {
         });
         inside.get(30, TimeUnit.SECONDS);
         change(had -> had.block(range(0, 10)), DocumentSum.NONE);
-        int collection = test.member().views().catalog().get(USERS).ident();
+        int collection = test.member().snapshots().catalog().get(USERS).ident();
         CompletableFuture<Void> drained = CompletableFuture.runAsync(
                 () -> test.member().writeUnits().primary().locks().drain(collection, range(0, 10), test.operation()));
         goOn.complete(null);
@@ -484,8 +484,8 @@ class OwnershipTest {
                 .as("a document left behind does not hold its _id")
                 .isEqualTo(1);
         List<RecordId> seen = new ArrayList<>();
-        try (View view = test.member().view();
-                RecordCursor records = view.stored(view.catalog().get(USERS))
+        try (Snapshot snapshot = test.member().snapshot();
+                RecordCursor records = snapshot.stored(snapshot.catalog().get(USERS))
                         .requireShardKeyIndex(KEY)
                         .scan(range(0, 100), Optional.empty())) {
             while (records.next()) {
@@ -496,7 +496,7 @@ class OwnershipTest {
         assertThat(test.member()
                         .orphanDeleter()
                         .delete(
-                                test.member().views().catalog().get(USERS),
+                                test.member().snapshots().catalog().get(USERS),
                                 range(0, 10),
                                 seen,
                                 Optional.empty(),
@@ -527,7 +527,7 @@ class OwnershipTest {
                     .modified();
         });
         inside.get(30, TimeUnit.SECONDS);
-        int collection = test.member().views().catalog().get(USERS).ident();
+        int collection = test.member().snapshots().catalog().get(USERS).ident();
         Operation brief = test.member().internal("test", io.ostraka.core.operation.Deadline.in(Clock.SYSTEM, 50));
         assertThatThrownBy(() -> test.member().writeUnits().primary().locks().drain(collection, range(80, 90), brief))
                 .isInstanceOf(CommandException.class);

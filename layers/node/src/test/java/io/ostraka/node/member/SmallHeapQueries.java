@@ -2,7 +2,7 @@ package io.ostraka.node.member;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
@@ -61,10 +61,10 @@ final class SmallHeapQueries {
         RunContext context = test.member().context(() -> {});
         Pipeline pipeline = Pipeline.parse(List.of(RawDocument.of(BsonDocument.parse(stage))));
         long count = 0;
-        try (View view = test.member().view();
+        try (Snapshot snapshot = test.member().snapshot();
                 DocumentStream stream = pipeline.open(
                         Selection.of(FindQuery.of(Filter.And.EVERYTHING), context)
-                                .open(view, view.catalog().get(TestMember.USERS))
+                                .open(snapshot, snapshot.catalog().get(TestMember.USERS))
                                 .documents(),
                         context)) {
             String last = "";

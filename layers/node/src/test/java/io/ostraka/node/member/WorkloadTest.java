@@ -11,7 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.Edit;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.execute.Execution;
@@ -73,8 +73,9 @@ class WorkloadTest {
         Map<Integer, RawDocument> found = new TreeMap<>();
         Operation operation = test.operation();
         Selection selection = selection(test, "{}", operation);
-        try (View view = test.member().view();
-                Execution execution = selection.open(view, view.catalog().get(USERS))) {
+        try (Snapshot snapshot = test.member().snapshot();
+                Execution execution =
+                        selection.open(snapshot, snapshot.catalog().get(USERS))) {
             for (Row row = execution.next(); row != null; row = execution.next()) {
                 found.put(row.document().find("_id").int32(), row.document());
             }
@@ -83,10 +84,10 @@ class WorkloadTest {
     }
 
     private static void validate(TestMember test) {
-        try (View view = test.member().view()) {
-            CollectionEntry users = view.catalog().get(USERS);
+        try (Snapshot snapshot = test.member().snapshot()) {
+            CollectionEntry users = snapshot.catalog().get(USERS);
             Validation found =
-                    new Validation(view, users, test.member().writeUnits().indexer(), test.operation()).run();
+                    new Validation(snapshot, users, test.member().writeUnits().indexer(), test.operation()).run();
             assertThat(found.errors()).isEmpty();
         }
     }

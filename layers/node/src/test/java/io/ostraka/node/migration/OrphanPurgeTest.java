@@ -23,8 +23,8 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import java.nio.file.Path;
 import java.util.List;
@@ -94,10 +94,10 @@ class OrphanPurgeTest {
                         .map(i -> i * 37 % 100)
                         .mapToObj(id -> String.format(Locale.ROOT, "{_id: %d, x: %d, tags: [1, %d]}", id, id / 10, id))
                         .toArray(String[]::new));
-        collection = views().catalog().get(USERS);
-        beforeMove = views().time();
+        collection = snapshots().catalog().get(USERS);
+        beforeMove = snapshots().time();
         test.member().transact(List.of(), List.of(USERS), test.operation(), write -> {
-            Map<RecordId, RawDocument> moved = records(write.view());
+            Map<RecordId, RawDocument> moved = records(write.snapshot());
             moved.values().removeIf(document -> !MOVED.contains(key.keyOf(document)));
             orphans = List.copyOf(moved.keySet());
             write.setOwnership(
@@ -106,20 +106,20 @@ class OrphanPurgeTest {
             moved.values().forEach(document -> write.disown(USERS, DocumentSum.of(document)));
             return null;
         });
-        afterMove = views().time();
+        afterMove = snapshots().time();
     }
 
     private static Optional<Ownership> owning(ShardKey key, KeyRange... ranges) {
         return Optional.of(Ownership.of(key, VERSION, KeyRanges.of(List.of(ranges))));
     }
 
-    private Views views() {
-        return test.member().views();
+    private Snapshots snapshots() {
+        return test.member().snapshots();
     }
 
-    private Map<RecordId, RawDocument> records(View view) {
+    private Map<RecordId, RawDocument> records(Snapshot snapshot) {
         Map<RecordId, RawDocument> found = new TreeMap<>();
-        try (RecordCursor rows = view.stored(collection).scan()) {
+        try (RecordCursor rows = snapshot.stored(collection).scan()) {
             while (rows.next()) {
                 found.put(rows.id(), rows.document());
             }
@@ -129,7 +129,9 @@ class OrphanPurgeTest {
 
     private OrphanScan scan(KeyRange range) {
         return new OrphanScan(
-                views(), collection, RecordSpan.within(collection, KEY, range).orElseThrow());
+                snapshots(),
+                collection,
+                RecordSpan.within(collection, KEY, range).orElseThrow());
     }
 
     private int purge(List<RecordId> ids, Optional<OrphanScan> scan) {
@@ -141,13 +143,13 @@ class OrphanPurgeTest {
     }
 
     private void assertValidWith(int documents) {
-        try (View view = views().open()) {
-            assertThat(records(view)).hasSize(documents);
-            assertThat(orphans.stream().flatMap(id -> view.document(collection, id).stream()))
+        try (Snapshot snapshot = snapshots().open()) {
+            assertThat(records(snapshot)).hasSize(documents);
+            assertThat(orphans.stream().flatMap(id -> snapshot.document(collection, id).stream()))
                     .hasSize(documents - 30);
             assertThat(new Validation(
-                                    view,
-                                    view.catalog().get(USERS),
+                                    snapshot,
+                                    snapshot.catalog().get(USERS),
                                     test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
@@ -160,7 +162,7 @@ class OrphanPurgeTest {
     @CsvSource({"0, 0", "1, 60", "2, 70"})
     void keepsNoCopiesAndRejectsOnlyNewReadsFromBeforeTheMove(int layoutFields, int contiguous) {
         donate(layoutFields);
-        try (View cursor = views().at(beforeMove).orElseThrow()) {
+        try (Snapshot cursor = snapshots().at(beforeMove).orElseThrow()) {
             if (contiguous > 0) {
                 try (OrphanScan scan = scan(MOVED)) {
                     assertThat(purge(scan.peek(100), Optional.of(scan))).isEqualTo(contiguous);
@@ -171,8 +173,8 @@ class OrphanPurgeTest {
         }
         assertValidWith(30);
         test.reopen();
-        try (View before = views().at(beforeMove).orElseThrow();
-                View after = views().at(afterMove).orElseThrow()) {
+        try (Snapshot before = snapshots().at(beforeMove).orElseThrow();
+                Snapshot after = snapshots().at(afterMove).orElseThrow()) {
             assertThatThrownBy(() -> records(before))
                     .isInstanceOfSatisfying(
                             CommandException.class,

@@ -11,7 +11,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -93,8 +93,8 @@ class ReshardWriterTest {
         cloneFrom(1, document(1, 1), document(1, 9));
         assertThat(writer(1).isShared(new BsonInt32(1))).isTrue();
         writer(1).apply(List.of(new CopiedChange.Put(document(1, 9))), RawDocument.EMPTY, test.operation());
-        try (View view = test.member().view()) {
-            assertThat(view.totals(view.catalog().get(TestMember.USERS)).all())
+        try (Snapshot snapshot = test.member().snapshot()) {
+            assertThat(snapshot.totals(snapshot.catalog().get(TestMember.USERS)).all())
                     .isEqualTo(DocumentSum.of(document(1, 9)));
         }
     }

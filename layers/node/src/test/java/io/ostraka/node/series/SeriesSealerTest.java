@@ -13,8 +13,8 @@ import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.SeriesCursor;
@@ -47,10 +47,13 @@ class SeriesSealerTest {
     }
 
     private static boolean commitOneStep(TestMember test) {
-        Views views = test.member().views();
+        Snapshots snapshots = test.member().snapshots();
         SeriesSealer pass = new SeriesSealer(
-                test.member().writeUnits(), PlacementGuard.OPEN, views.catalog().get(SERIES), test.operation());
-        for (long before = views.time(); views.time() == before; ) {
+                test.member().writeUnits(),
+                PlacementGuard.OPEN,
+                snapshots.catalog().get(SERIES),
+                test.operation());
+        for (long before = snapshots.time(); snapshots.time() == before; ) {
             if (!pass.step()) {
                 return false;
             }
@@ -91,16 +94,17 @@ class SeriesSealerTest {
     }
 
     private void assertIntact(TestMember test) {
-        try (View view = test.member().views().open();
-                RecordCursor rows = view.stored(view.catalog().get(SERIES)).scan()) {
+        try (Snapshot snapshot = test.member().snapshots().open();
+                RecordCursor rows =
+                        snapshot.stored(snapshot.catalog().get(SERIES)).scan()) {
             Set<RawDocument> missing = new HashSet<>(expected);
             while (rows.next()) {
                 assertThat(missing.remove(rows.document())).isTrue();
             }
             assertThat(missing).isEmpty();
             assertThat(new Validation(
-                                    view,
-                                    view.catalog().get(SERIES),
+                                    snapshot,
+                                    snapshot.catalog().get(SERIES),
                                     test.member().writeUnits().indexer(),
                                     test.operation())
                             .run()
@@ -111,10 +115,10 @@ class SeriesSealerTest {
     }
 
     private static void assertSealed(TestMember test) {
-        CollectionEntry series = test.member().views().catalog().get(SERIES);
+        CollectionEntry series = test.member().snapshots().catalog().get(SERIES);
         assertThat(series.index("series").orElseThrow().isImplicit()).isTrue();
-        try (View view = test.member().views().open();
-                BlockCursor cursor = new SeriesCursor(view.store(), series.ident())) {
+        try (Snapshot snapshot = test.member().snapshots().open();
+                BlockCursor cursor = new SeriesCursor(snapshot.store(), series.ident())) {
             assertThat(cursor.seek(new byte[0], false)).isTrue();
             assertThat(cursor.block()).isNotNull();
         }

@@ -8,7 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -58,8 +58,8 @@ class WriteUnitTest {
     }
 
     private long stored() {
-        try (View view = test.member().view()) {
-            return view.totals(users).documents();
+        try (Snapshot snapshot = test.member().snapshot()) {
+            return snapshot.totals(users).documents();
         }
     }
 
@@ -98,14 +98,14 @@ class WriteUnitTest {
 
     @Test
     void anEmptyCommitReleasesTheLocksAndAddsNothingToTheLog() {
-        long before = test.member().views().time();
+        long before = test.member().snapshots().time();
         try (WriteUnit unit = lockedUnit()) {
             insert(unit, 1);
             unit.discardChanges();
             unit.commit(test.operation());
             assertThat(isLocked()).isFalse();
         }
-        assertThat(test.member().views().time()).isEqualTo(before);
+        assertThat(test.member().snapshots().time()).isEqualTo(before);
     }
 
     @Test

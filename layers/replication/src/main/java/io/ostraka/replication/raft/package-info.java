@@ -13,6 +13,6 @@
  * that is stored with the state, for the same incarnation.
  *
  * <p><b>Elsewhere.</b> Ratis's internals: {@link io.ostraka.replication.raft.patch}. The choice of the primary: {@code
- * node.set}. The meaning of a proposal: {@code node.apply}. Addresses and sockets: {@code wire}.
+ * replicaset}. The meaning of a proposal: {@code node.apply}. Addresses and sockets: {@code wire}.
  */
 package io.ostraka.replication.raft;

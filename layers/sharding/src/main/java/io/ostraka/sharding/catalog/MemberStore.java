@@ -15,8 +15,8 @@ import io.ostraka.node.change.Change;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.NewDocument;
 import io.ostraka.replicaset.FormatVersion;
@@ -41,7 +41,7 @@ public final class MemberStore implements CatalogStore {
     /** Leaves room for the error that a coordinator of the largest size stores when it rolls back. */
     private static final int MAX_COORDINATOR_BYTES = NewDocument.MAX_BYTES + (8 << 10);
 
-    private final Views views;
+    private final Snapshots views;
     private final CollectionWriter collectionWriter;
     private final AtomicWrite atomicWrite;
     private final FormatVersion format;
@@ -49,11 +49,11 @@ public final class MemberStore implements CatalogStore {
     private final Clock clock;
     private final Operation duty;
     private final AtomicLong lastTick = new AtomicLong();
-    private Supplier<View> snapshots;
+    private Supplier<Snapshot> snapshots;
 
     /** @param duty what its commits are part of: killed when the member stops leading, as what was evaluated then is not true any more */
     public MemberStore(
-            Views views,
+            Snapshots views,
             CollectionWriter collectionWriter,
             AtomicWrite atomicWrite,
             FormatVersion format,
@@ -113,12 +113,12 @@ public final class MemberStore implements CatalogStore {
     @Override
     public List<RawDocument> raw(String collection, BsonDocument filter) {
         List<RawDocument> found = new ArrayList<>();
-        try (View view = snapshots.get()) {
-            Optional<CollectionEntry> entry = view.find(namespace(collection));
+        try (Snapshot snapshot = snapshots.get()) {
+            Optional<CollectionEntry> entry = snapshot.find(namespace(collection));
             if (entry.isEmpty()) {
                 return found;
             }
-            try (RecordCursor rows = view.stored(entry.get()).scan()) {
+            try (RecordCursor rows = snapshot.stored(entry.get()).scan()) {
                 while (rows.next()) {
                     RawDocument document = rows.document();
                     boolean matches = filter.entrySet().stream()
@@ -134,9 +134,9 @@ public final class MemberStore implements CatalogStore {
 
     @Override
     public Optional<BsonDocument> get(String collection, BsonValue id) {
-        try (View view = snapshots.get()) {
-            return view.find(namespace(collection))
-                    .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
+        try (Snapshot snapshot = snapshots.get()) {
+            return snapshot.find(namespace(collection))
+                    .flatMap(entry -> Lookup.byId(snapshot, entry, KeyString.of(id)))
                     .map(found -> found.document().toBson());
         }
     }

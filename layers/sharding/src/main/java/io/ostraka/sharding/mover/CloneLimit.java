@@ -2,7 +2,7 @@ package io.ostraka.sharding.mover;
 
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Predicate;
@@ -31,10 +31,10 @@ public final class CloneLimit {
     private final AtomicReference<Optional<Bounds>> bounds = new AtomicReference<>(Optional.empty());
 
     /** Selects the records to clone. The snapshot must not be older than the start of the recipient's oplog. */
-    public Bounds included(View view, CollectionEntry collection) {
+    public Bounds included(Snapshot snapshot, CollectionEntry collection) {
         return bounds.updateAndGet(known -> known.or(() -> Optional.of(new Bounds(
-                        view.highestNumber(collection),
-                        view.stored(collection).lastId().orElse(RecordId.START)))))
+                        snapshot.highestNumber(collection),
+                        snapshot.stored(collection).lastId().orElse(RecordId.START)))))
                 .orElseThrow();
     }
 }

@@ -9,7 +9,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.layout.DocumentBatch;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
@@ -71,10 +71,11 @@ public abstract class CopyFeed {
     }
 
     /** Scans from a position until the batch is full. Returns whether it reached the end. */
-    protected abstract boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch);
+    protected abstract boolean scan(
+            Snapshot snapshot, CollectionEntry collection, Optional<byte[]> after, Collector batch);
 
     /** Adds the changes that an oplog entry causes on the recipient. */
-    protected abstract void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch);
+    protected abstract void translate(Snapshot snapshot, CollectionEntry collection, OplogRow entry, OplogBatch batch);
 
     /** Returns the time of the last write before the critical section, or -1 outside it. */
     protected abstract long blockedAt();
@@ -91,8 +92,8 @@ public abstract class CopyFeed {
         boolean busy = parts.background().isYielding();
         Collector batch = new Collector(size.next(parts.limits().pageBytes(busy), began));
         boolean done;
-        try (View view = parts.views().open()) {
-            done = scan(view, collection(view), after.map(BsonBinary::getData), batch);
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            done = scan(snapshot, collection(snapshot), after.map(BsonBinary::getData), batch);
         }
         parts.background().pace(began);
         return new CloneBatch(batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
@@ -121,7 +122,7 @@ public abstract class CopyFeed {
                 return batch;
             }
             from = batch.upTo();
-            CompletableFuture<Void> written = parts.views().progress().reaches(from + 1);
+            CompletableFuture<Void> written = parts.snapshots().progress().reaches(from + 1);
             try {
                 var _ = operation.waitFor(CompletableFuture.anyOf(changed, written), poll.nanosLeft());
             } finally {
@@ -131,23 +132,23 @@ public abstract class CopyFeed {
     }
 
     private CatchUpBatch read(long after, int skip, int maxBytes) {
-        try (View view = parts.views().open()) {
-            CollectionEntry collection = collection(view);
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            CollectionEntry collection = collection(snapshot);
             return OplogBatch.read(
-                            view,
+                            snapshot,
                             uuid,
                             after,
                             skip,
                             maxBytes,
                             sessions,
                             parts,
-                            (batch, entry) -> translate(view, collection, entry, batch))
+                            (batch, entry) -> translate(snapshot, collection, entry, batch))
                     .finish(blockedAt());
         }
     }
 
-    private CollectionEntry collection(View view) {
-        return view.catalog()
+    private CollectionEntry collection(Snapshot snapshot) {
+        return snapshot.catalog()
                 .find(uuid)
                 .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because(
                         "'%s' was dropped during the migration or resharding", namespace));

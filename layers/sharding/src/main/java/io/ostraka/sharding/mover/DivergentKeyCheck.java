@@ -8,7 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.DivergentKeys;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.sharding.catalog.MovePlan;
@@ -62,10 +62,10 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
         while (true) {
             checkRunning.run();
             long began = parts.clock().nanos();
-            try (View view = parts.views().open();
-                    RecordCursor records = view.stored(collection)
+            try (Snapshot snapshot = parts.snapshots().open();
+                    RecordCursor records = snapshot.stored(collection)
                             .bulkScan(RecordSpan.all(collection).after(after))) {
-                var included = limit.included(view, collection);
+                var included = limit.included(snapshot, collection);
                 int bytes = 0;
                 while (bytes < BATCH_BYTES) {
                     if (!records.next() || included.endsAt(records.id())) {
@@ -91,7 +91,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
         Optional<byte[]> indexed = key.divergentIndexKey(document);
         if (indexed.isPresent()
                 && range.contains(indexed.get()) != range.contains(key.keyOfStored(document))
-                && View.owns(collection, document)) {
+                && Snapshot.owns(collection, document)) {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Cannot migrate this range of '%s': the shard key of document %s contains invalid UTF-8 or unsorted regular expression options. Delete the document and insert it with a valid key, or reshard the collection to another key in data format 6.",
                     plan.namespace(), new BsonDocument("_id", document.get("_id")));

@@ -1,7 +1,7 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
@@ -42,8 +42,8 @@ final class IncomingMigrationCleaner {
 
     void check() {
         Map<UUID, BsonDocument> stored;
-        try (View view = parts.views().open()) {
-            stored = StoredRows.all(view, MoveRows.RECEIPTS).stream()
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            stored = StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
                     .collect(Collectors.toMap(row -> row.getBinary("_id").asUuid(), row -> row));
         }
         long now = parts.clock().nanos();

@@ -20,7 +20,7 @@ import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
@@ -144,7 +144,7 @@ final class MigrationDonor {
     }
 
     void recordCatchUp(CatchUpBatch batch) {
-        long oplogEnd = parts.views().time();
+        long oplogEnd = parts.snapshots().time();
         lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
         if (lag.isDiverging()) {
             pull.failed(ErrorCode.OPERATION_FAILED.because(
@@ -185,8 +185,8 @@ final class MigrationDonor {
     }
 
     private Optional<BsonDocument> stored() {
-        try (View view = parts.views().open()) {
-            return StoredRows.get(view, MoveRows.DONATIONS, id());
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return StoredRows.get(snapshot, MoveRows.DONATIONS, id());
         }
     }
 
@@ -225,7 +225,7 @@ final class MigrationDonor {
 
     /** A write can outlast a change of the shard key, and its locks then do not show whether it is in the range. */
     private void widenOutdatedLocks() {
-        parts.views()
+        parts.snapshots()
                 .catalog()
                 .find(plan.uuid())
                 .ifPresent(entry -> entry.ownership()
@@ -246,7 +246,7 @@ final class MigrationDonor {
                                     .append("state", MigrationDonorState.FOLLOWING.toBson())
                                     .append(
                                             "t0",
-                                            new BsonInt64(evaluation.view().time()));
+                                            new BsonInt64(evaluation.snapshot().time()));
                             if (range.min().length + range.max().length <= MoveRows.MAX_SHOWN_BOUNDS_BYTES) {
                                 row.put(MoveRows.BOUNDS, new BsonDocument("min", plan.min()).append("max", plan.max()));
                             }
@@ -370,8 +370,8 @@ final class MigrationDonor {
     private ReceiveReply startRecipient() {
         long t0 = stored().orElseThrow().getInt64("t0").getValue();
         ReceiveRequest request;
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = view.catalog()
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            CollectionEntry entry = snapshot.catalog()
                     .find(plan.uuid())
                     .orElseThrow(
                             () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
@@ -404,7 +404,7 @@ final class MigrationDonor {
 
     private CollectionEntry here(AtomicWrite.Evaluation evaluation) {
         return evaluation
-                .view()
+                .snapshot()
                 .find(plan.namespace())
                 .filter(found -> found.uuid().equals(plan.uuid()))
                 .orElseThrow(
@@ -414,7 +414,7 @@ final class MigrationDonor {
     /** A recipient that does not own anything yet hears nothing of a collMod or createIndexes: the move begins anew. */
     private void checkShape(AtomicWrite.Evaluation evaluation) {
         boolean changed = evaluation
-                .view()
+                .snapshot()
                 .find(plan.namespace())
                 .filter(entry -> !shape(entry).equals(sent))
                 .isPresent();
@@ -519,7 +519,7 @@ final class MigrationDonor {
     }
 
     private CollectionEntry collection() {
-        return parts.views()
+        return parts.snapshots()
                 .catalog()
                 .find(plan.uuid())
                 .orElseThrow(
@@ -527,8 +527,8 @@ final class MigrationDonor {
     }
 
     private long time() {
-        try (View view = parts.views().open()) {
-            return view.time();
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return snapshot.time();
         }
     }
 
@@ -543,7 +543,7 @@ final class MigrationDonor {
     private void change(MigrationDonorState state, UnaryOperator<Ownership> ownership, Optional<DocumentSum> drained) {
         boolean done = false;
         while (!done) {
-            Namespace name = parts.views()
+            Namespace name = parts.snapshots()
                     .catalog()
                     .find(plan.uuid())
                     .map(CollectionEntry::namespace)
@@ -568,14 +568,14 @@ final class MigrationDonor {
             checkPlanned(evaluation);
             checkShape(evaluation);
         }
-        Optional<CollectionEntry> entry = evaluation.view().catalog().find(plan.uuid());
+        Optional<CollectionEntry> entry = evaluation.snapshot().catalog().find(plan.uuid());
         if (entry.filter(found -> !found.namespace().equals(name)).isPresent()) {
             return false;
         }
         entry.flatMap(CollectionEntry::ownership)
                 .ifPresent(owned -> evaluation.setOwnership(name, Optional.of(ownership.apply(owned))));
         BsonDocument row = state.applyTo(
-                StoredRows.get(evaluation.view(), MoveRows.DONATIONS, id()).orElseThrow());
+                StoredRows.get(evaluation.snapshot(), MoveRows.DONATIONS, id()).orElseThrow());
         evaluation.put(MoveRows.DONATIONS, drained.map(all -> all.putInto(row)).orElse(row));
         return true;
     }

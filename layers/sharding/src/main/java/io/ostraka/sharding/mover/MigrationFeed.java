@@ -19,7 +19,7 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
@@ -57,14 +57,14 @@ final class MigrationFeed extends CopyFeed {
 
     /** Scans in shard key order, or a capped collection in insertion order. */
     @Override
-    protected boolean scan(View view, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
+    protected boolean scan(Snapshot snapshot, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
         ShardKey key = key(entry);
         checkScannable(entry, key);
-        Predicate<RecordId> included = donation.cloneLimit().included(view, entry);
+        Predicate<RecordId> included = donation.cloneLimit().included(snapshot, entry);
         if (entry.capped().isPresent()) {
-            return scanCapped(view, entry, after, included, batch);
+            return scanCapped(snapshot, entry, after, included, batch);
         }
-        return view.stored(entry)
+        return snapshot.stored(entry)
                 .byShardKey(key)
                 .orElseThrow(
                         () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
@@ -90,10 +90,14 @@ final class MigrationFeed extends CopyFeed {
     }
 
     private static boolean scanCapped(
-            View view, CollectionEntry entry, Optional<byte[]> after, Predicate<RecordId> included, Collector batch) {
+            Snapshot snapshot,
+            CollectionEntry entry,
+            Optional<byte[]> after,
+            Predicate<RecordId> included,
+            Collector batch) {
         RecordSpan all = RecordSpan.all(entry);
         try (RecordCursor records =
-                view.stored(entry).scan(after.map(all::afterPosition).orElse(all))) {
+                snapshot.stored(entry).scan(after.map(all::afterPosition).orElse(all))) {
             while (records.next()) {
                 if (!batch.add(
                         records.position(),
@@ -149,7 +153,7 @@ final class MigrationFeed extends CopyFeed {
     }
 
     @Override
-    protected void translate(View view, CollectionEntry collection, OplogRow row, OplogBatch batch) {
+    protected void translate(Snapshot snapshot, CollectionEntry collection, OplogRow row, OplogBatch batch) {
         ShardKey key = key(collection);
         OplogRow.Header header = row.header();
 
@@ -159,7 +163,7 @@ final class MigrationFeed extends CopyFeed {
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
         Optional<byte[]> was = header.documentKey().flatMap(key::keyOfFind);
         boolean wasIn = !isNew && was.map(range::contains).orElse(true);
-        if (OplogImages.isSuperseded(view.store(), collection.ident(), row)
+        if (OplogImages.isSuperseded(snapshot.store(), collection.ident(), row)
                 && header.update()
                         .filter(update -> !Difference.mayChange(update, key.fields()))
                         .isPresent()) {
@@ -187,13 +191,13 @@ final class MigrationFeed extends CopyFeed {
             RawCursor id = header.documentKey().orElseThrow().find("_id");
             batch.delete(id);
             // What is there now, rather than at the time of the row: of what has changed since there are more rows.
-            inRange(view, collection, id, key).forEach(batch::put);
+            inRange(snapshot, collection, id, key).forEach(batch::put);
         }
     }
 
     /** The documents of an {@code _id} in the range: hardly ever more than one. */
-    private List<RawDocument> inRange(View view, CollectionEntry entry, RawCursor id, ShardKey key) {
-        return Lookup.all(view, entry, entry.collation().key(id)).stream()
+    private List<RawDocument> inRange(Snapshot snapshot, CollectionEntry entry, RawCursor id, ShardKey key) {
+        return Lookup.all(snapshot, entry, entry.collation().key(id)).stream()
                 .map(StoredRecord::document)
                 .filter(document -> donation.range().contains(key.keyOfStored(document)))
                 .toList();

@@ -20,7 +20,7 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
@@ -114,7 +114,7 @@ final class MigrationRecipient extends CopyStream {
 
     /** Drops a view or empty collection that a failed {@code movePrimary} or {@code shardCollection} left under this name. */
     private void dropLeftover(Operation operation) {
-        Optional<UUID> leftover = parts.views()
+        Optional<UUID> leftover = parts.snapshots()
                 .catalog()
                 .find(namespace())
                 .map(CollectionEntry::uuid)
@@ -123,11 +123,11 @@ final class MigrationRecipient extends CopyStream {
         if (leftover.isPresent() && isOf(parts.refresher().refresh(namespace(), operation), request.plan.uuid())) {
             var _ = parts.atomicWrite().fromMigrate().run(List.of(namespace()), List.of(), operation, evaluation -> {
                 evaluation
-                        .view()
+                        .snapshot()
                         .find(namespace())
                         .filter(entry -> entry.uuid().equals(leftover.get())
                                 && entry.ownership().isEmpty()
-                                && evaluation.view().totals(entry).documents() == 0)
+                                && evaluation.snapshot().totals(entry).documents() == 0)
                         .ifPresent(_ -> evaluation.drop(namespace()));
                 return true;
             });
@@ -166,7 +166,7 @@ final class MigrationRecipient extends CopyStream {
                     "Orphaned documents in the range are locked by another operation or transaction. Retry the migration.");
         }
         row = parts.atomicWrite().run(List.of(MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
-            Optional<BsonDocument> stored = StoredRows.get(evaluation.view(), MoveRows.RECEIPTS, id());
+            Optional<BsonDocument> stored = StoredRows.get(evaluation.snapshot(), MoveRows.RECEIPTS, id());
             if (stored.isPresent()) {
                 return stored.get();
             }
@@ -185,7 +185,7 @@ final class MigrationRecipient extends CopyStream {
 
     /** Without ownership, a new copy would pass for an empty untracked collection. */
     private Optional<Ownership> initialOwnership(Operation operation) {
-        if (parts.views().catalog().find(namespace()).isPresent()) {
+        if (parts.snapshots().catalog().find(namespace()).isPresent()) {
             return Optional.empty();
         }
         return parts.refresher()
@@ -204,17 +204,17 @@ final class MigrationRecipient extends CopyStream {
     }
 
     private Optional<BsonDocument> stored() {
-        try (View view = parts.views().open()) {
-            return StoredRows.get(view, MoveRows.RECEIPTS, id());
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return StoredRows.get(snapshot, MoveRows.RECEIPTS, id());
         }
     }
 
     /** Counts what an earlier job has applied; a fresh receipt has nothing. */
     private void recount() {
         documents = DocumentSum.NONE;
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = view.catalog().get(namespace());
-            ShardKeyIndex index = view.stored(entry)
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            CollectionEntry entry = snapshot.catalog().get(namespace());
+            ShardKeyIndex index = snapshot.stored(entry)
                     .byShardKey(request.key)
                     .orElseThrow(() -> ErrorCode.INVALID_OPTIONS.because(
                             "'%s' has no shard key index on this shard", namespace()));
@@ -222,8 +222,8 @@ final class MigrationRecipient extends CopyStream {
             try (RecordCursor records = index.scan(request.range, Optional.empty())) {
                 while (records.next()) {
                     counting.checkAlive();
-                    view.document(entry, records.id())
-                            .filter(document -> !View.owns(entry, document))
+                    snapshot.document(entry, records.id())
+                            .filter(document -> !Snapshot.owns(entry, document))
                             .ifPresent(document -> {
                                 documents = documents.plus(DocumentSum.of(document));
                                 buffer.stored(document);

@@ -14,7 +14,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationReplies.MoveRangeReply;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
@@ -238,7 +238,7 @@ public final class Mover implements AutoCloseable {
 
     private void begin(ReceiveRequest request) {
         KeyRange range = range(request.key(), request.plan());
-        if (parts.views()
+        if (parts.snapshots()
                 .catalog()
                 .find(request.plan().uuid())
                 .flatMap(CollectionEntry::ownership)
@@ -265,9 +265,9 @@ public final class Mover implements AutoCloseable {
 
     /** A drained migration can commit after a failover without being started here again. */
     private boolean receivesAnotherRange(MovePlan plan) {
-        try (View view = parts.views().open()) {
+        try (Snapshot snapshot = parts.snapshots().open()) {
             return receipts.values().stream().anyMatch(other -> other.isCopying(plan.uuid()))
-                    || StoredRows.all(view, MoveRows.RECEIPTS).stream()
+                    || StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
                             .anyMatch(row -> MoveRows.uuid(row).equals(plan.uuid())
                                     && !row.getBinary("_id").asUuid().equals(plan.id())
                                     && MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED);
@@ -304,8 +304,8 @@ public final class Mover implements AutoCloseable {
     }
 
     private Optional<BsonDocument> stored(Namespace rows, UUID plan) {
-        try (View view = parts.views().open()) {
-            return StoredRows.get(view, rows, new BsonBinary(plan));
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return StoredRows.get(snapshot, rows, new BsonBinary(plan));
         }
     }
 
@@ -325,7 +325,7 @@ public final class Mover implements AutoCloseable {
         Optional<BsonDocument> row = stored(plan);
         if (row.isPresent()) {
             boolean isHere =
-                    parts.views().catalog().find(MoveRows.uuid(row.get())).isPresent();
+                    parts.snapshots().catalog().find(MoveRows.uuid(row.get())).isPresent();
             if (isHere) {
                 parts.deleter()
                         .schedule(
@@ -375,10 +375,10 @@ public final class Mover implements AutoCloseable {
                 .flatMap(KnownPlacement::table)
                 .map(table -> table.chunksOf(donation.plan().from()))
                 .orElse(1);
-        try (View view = parts.views().open()) {
-            return view.catalog()
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return snapshot.catalog()
                     .find(donation.plan().uuid())
-                    .map(entry -> view.totals(entry).ownedBytes() / Math.max(1, chunks))
+                    .map(entry -> snapshot.totals(entry).ownedBytes() / Math.max(1, chunks))
                     .orElse(0L);
         }
     }

@@ -16,7 +16,7 @@ import io.ostraka.node.lock.LockTables;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.sharding.shard.ConfigLink;
@@ -33,7 +33,7 @@ import org.bson.BsonDocument;
  * @param term ends at step-down, so that no job continues into a later term, which has jobs of its own
  */
 public record MoverParts(
-        Views views,
+        Snapshots snapshots,
         WriteUnits units,
         AtomicWrite atomicWrite,
         CollectionWriter collections,
@@ -72,10 +72,11 @@ public record MoverParts(
 
     /** Keeps a clone from outrunning the search indexes of its target, which must answer as soon as it commits. */
     void awaitSearchIndexes(Namespace target, Operation job) {
-        views().catalog()
+        snapshots()
+                .catalog()
                 .find(target)
                 .filter(CollectionEntry::hasSearchIndexes)
-                .ifPresent(collection -> views().search().awaitIndexed(collection, job::checkAlive));
+                .ifPresent(collection -> snapshots().search().awaitIndexed(collection, job::checkAlive));
     }
 
     /** Runs a command on the other side. */

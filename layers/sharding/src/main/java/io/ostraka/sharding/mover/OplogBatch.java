@@ -7,7 +7,7 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -47,7 +47,7 @@ public final class OplogBatch {
      * @param translator receives each write to the collection, except those of migrations, and adds what the recipient needs
      */
     static OplogBatch read(
-            View view,
+            Snapshot snapshot,
             UUID collection,
             long after,
             int skip,
@@ -57,8 +57,8 @@ public final class OplogBatch {
             BiConsumer<OplogBatch, OplogRow> translator) {
         MoveLimits limits = parts.limits();
         boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.units().format());
-        try (OplogReader reader = new OplogReader(view, after + 1, skip)) {
-            OplogBatch batch = new OplogBatch(sessions.new OfRows(view));
+        try (OplogReader reader = new OplogReader(snapshot, after + 1, skip)) {
+            OplogBatch batch = new OplogBatch(sessions.new OfRows(snapshot));
             int scanned = 0;
             long time = after;
             for (Optional<OplogRow> next = reader.next(); next.isPresent(); next = reader.next()) {
@@ -87,7 +87,7 @@ public final class OplogBatch {
                     batch.addSession(entry.header());
                 }
             }
-            batch.upTo = Math.max(after, view.time());
+            batch.upTo = Math.max(after, snapshot.time());
             return batch;
         }
     }

@@ -9,7 +9,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.session.ResultParts;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.SessionRecord.Run;
@@ -46,17 +46,17 @@ public final class SessionFeed {
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
         boolean on = false;
-        try (View view = parts.views().open()) {
-            Optional<CollectionEntry> transactions = view.find(ReservedCollections.TRANSACTIONS);
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            Optional<CollectionEntry> transactions = snapshot.find(ReservedCollections.TRANSACTIONS);
             if (transactions.isPresent()) {
                 RecordSpan rest = RecordSpan.all(transactions.get()).after(after.orElse(RecordId.START));
-                try (RecordCursor rows = view.stored(transactions.get()).scan(rest)) {
+                try (RecordCursor rows = snapshot.stored(transactions.get()).scan(rest)) {
                     on = rows.next();
                     while (on && bytes < parts.limits().pageBytes() && records.size() < SESSIONS_MAX) {
                         last = Optional.of(rows.id());
                         SessionRecord record = SessionRecord.of(rows.document());
                         if (record.collections().contains(collection)) {
-                            RawDocument raw = encode(view, record);
+                            RawDocument raw = encode(snapshot, record);
                             records.add(raw);
                             bytes += raw.size();
                         }
@@ -68,7 +68,7 @@ public final class SessionFeed {
         return new SessionBatch(records, last.map(id -> new BsonBinary(id.toByteArray())), !on);
     }
 
-    private RawDocument encode(View view, SessionRecord record) {
+    private RawDocument encode(Snapshot snapshot, SessionRecord record) {
         if (toSelf) {
             return record.withoutResults().toRaw();
         }
@@ -78,7 +78,7 @@ public final class SessionFeed {
         }
         List<Run> overflow = new ArrayList<>();
         for (int part = 0; part < record.parts(); part++) {
-            overflow.addAll(ResultParts.read(view, record, part));
+            overflow.addAll(ResultParts.read(snapshot, record, part));
         }
         return record.whole(overflow).toRaw();
     }
@@ -87,11 +87,11 @@ public final class SessionFeed {
     static SessionBatch overflow(MoverParts parts, SessionPartsRequest request) {
         List<RawDocument> records = new ArrayList<>();
         long bytesLeft = parts.limits().pageBytes();
-        try (View view = parts.views().open()) {
+        try (Snapshot snapshot = parts.snapshots().open()) {
             for (SessionPartsRequest.Range range : request.ranges()) {
                 // After this transient error the recipient fetches the records again.
                 SessionRecord record = parts.sessions()
-                        .find(view, range.lsid())
+                        .find(snapshot, range.lsid())
                         .filter(found -> found.number() > range.number()
                                 || (found.number() == range.number() && found.parts() >= range.to()))
                         .orElseThrow(() -> ErrorCode.TEMPORARILY_UNAVAILABLE.because(
@@ -99,7 +99,7 @@ public final class SessionFeed {
                 List<Run> runs = new ArrayList<>();
                 int next = record.number() == range.number() ? range.from() : range.to();
                 while (next < range.to() && bytesLeft > 0) {
-                    List<Run> part = ResultParts.read(view, record, next++);
+                    List<Run> part = ResultParts.read(snapshot, record, next++);
                     runs.addAll(part);
                     bytesLeft -= part.stream().mapToLong(Run::size).sum();
                 }
@@ -114,7 +114,7 @@ public final class SessionFeed {
 
     /** Those of the statements that made some rows, each once. One thread. */
     public final class OfRows {
-        private final View view;
+        private final Snapshot snapshot;
         private final Map<RawDocument, RawDocument> sessions = new HashMap<>();
 
         /** The txnNumber of each record that lacks its results. */
@@ -122,8 +122,8 @@ public final class SessionFeed {
 
         private int bytes;
 
-        public OfRows(View view) {
-            this.view = view;
+        public OfRows(Snapshot snapshot) {
+            this.snapshot = snapshot;
         }
 
         /**
@@ -135,12 +135,12 @@ public final class SessionFeed {
             if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
                 return;
             }
-            parts.sessions().find(view, lsid).ifPresent(record -> {
+            parts.sessions().find(snapshot, lsid).ifPresent(record -> {
                 boolean later = record.number() > statement.txnNumber();
                 if (later) {
                     withoutResults.put(lsid, record.number());
                 }
-                RawDocument raw = later ? record.withoutResults().toRaw() : encode(view, record);
+                RawDocument raw = later ? record.withoutResults().toRaw() : encode(snapshot, record);
                 sessions.put(lsid, raw);
                 bytes += raw.size();
             });

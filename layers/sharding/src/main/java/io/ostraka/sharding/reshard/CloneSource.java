@@ -8,7 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.CloneLimit;
 import java.util.Arrays;
 import java.util.Optional;
@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 /** Reads the documents that a resharding clones from one snapshot, in record order and without filling the caches. */
 @NullMarked
 final class CloneSource {
-    private final View view;
+    private final Snapshot snapshot;
     private final CollectionEntry collection;
     private final CloneLimit.Bounds limit;
 
@@ -26,13 +26,13 @@ final class CloneSource {
     private int examined;
 
     /** Creates a source whose reads examine at most {@code maxRecords} each. */
-    CloneSource(View view, CollectionEntry collection, CloneLimit.Bounds limit, int maxRecords) {
-        this.view = view;
+    CloneSource(Snapshot snapshot, CollectionEntry collection, CloneLimit.Bounds limit, int maxRecords) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.limit = limit;
         this.maxRecords = maxRecords;
 
-        ownsAll = view.hasNoOrphans(collection);
+        ownsAll = snapshot.hasNoOrphans(collection);
     }
 
     /** Reads the whole collection, as a {@link SharedScan.Source}. */
@@ -61,14 +61,14 @@ final class CloneSource {
 
     private boolean read(RecordSpan span, byte[] after, SharedScan.Visitor visitor) {
         RecordSpan rest = after.length == 0 ? span : span.after(RecordId.of(after));
-        try (RecordCursor records = view.stored(collection).bulkScan(rest)) {
+        try (RecordCursor records = snapshot.stored(collection).bulkScan(rest)) {
             while (records.next()) {
                 RecordId id = records.id();
                 if (limit.endsAt(id)) {
                     return true;
                 }
                 RawDocument document = records.document();
-                boolean cloned = limit.test(id) && (ownsAll || View.owns(collection, document));
+                boolean cloned = limit.test(id) && (ownsAll || Snapshot.owns(collection, document));
                 if (!visitor.visit(id.toByteArray(), cloned ? Optional.of(document) : Optional.empty())
                         || ++examined >= maxRecords) {
                     return false;

@@ -6,7 +6,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.util.List;
 import java.util.stream.Stream;
@@ -23,18 +23,18 @@ final class CopySnapshot implements AutoCloseable {
         void visit(RawDocument document, boolean ofCopy);
     }
 
-    private final View view;
+    private final Snapshot snapshot;
     private final ReshardPlan plan;
     private final List<CollectionEntry> collections;
     private int current;
     private byte @Nullable [] resumeKey;
 
     /** Takes ownership of the snapshot. */
-    CopySnapshot(View view, ReshardPlan plan) {
-        this.view = view;
+    CopySnapshot(Snapshot snapshot, ReshardPlan plan) {
+        this.snapshot = snapshot;
         this.plan = plan;
         collections = Stream.of(plan.uuid(), plan.newUuid())
-                .flatMap(uuid -> view.catalog().find(uuid).stream())
+                .flatMap(uuid -> snapshot.catalog().find(uuid).stream())
                 .toList();
     }
 
@@ -42,8 +42,8 @@ final class CopySnapshot implements AutoCloseable {
     DocumentSum recordedDifference() {
         return collections.stream()
                 .map(each -> isCopy(each)
-                        ? view.totals(each).all().negated()
-                        : view.totals(each).ownedSum())
+                        ? snapshot.totals(each).all().negated()
+                        : snapshot.totals(each).ownedSum())
                 .reduce(DocumentSum.NONE, DocumentSum::plus);
     }
 
@@ -62,12 +62,12 @@ final class CopySnapshot implements AutoCloseable {
         boolean ofCopy = isCopy(collection);
         RecordSpan all = RecordSpan.all(collection);
         try (RecordCursor records =
-                view.stored(collection).scan(resumeKey == null ? all : all.fromPosition(resumeKey))) {
+                snapshot.stored(collection).scan(resumeKey == null ? all : all.fromPosition(resumeKey))) {
             boolean valid = records.next();
             for (int bytes = 0; valid && bytes < STEP_BYTES; valid = records.next()) {
                 RawDocument document = records.document();
                 bytes += document.size();
-                if (ofCopy || View.owns(collection, document)) {
+                if (ofCopy || Snapshot.owns(collection, document)) {
                     visitor.visit(document, ofCopy);
                 } else if (plan.reversal().isPresent()) {
                     throw ErrorCode.ILLEGAL_OPERATION.because(
@@ -86,6 +86,6 @@ final class CopySnapshot implements AutoCloseable {
 
     @Override
     public void close() {
-        view.close();
+        snapshot.close();
     }
 }

@@ -8,7 +8,7 @@ import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.VerificationRequests;
@@ -75,7 +75,7 @@ final class CopyVerifier implements AutoCloseable {
         if (parts.deleter().finish(plan.namespace()) > 0) {
             return false;
         }
-        try (View view = parts.views().open()) {
+        try (Snapshot view = parts.snapshots().open()) {
             // Without a shard key index, only the scan can tell whether there are orphans.
             return view.catalog().find(plan.uuid()).map(view::hasNoOrphans).orElse(true)
                     || RangeDeleter.trackedRanges(view, plan.uuid()).findAny().isEmpty();
@@ -84,7 +84,7 @@ final class CopyVerifier implements AutoCloseable {
 
     private void scan(Operation operation) {
         if (scanning == null) {
-            scanning = new CopySnapshot(parts.views().open(), plan);
+            scanning = new CopySnapshot(parts.snapshots().open(), plan);
             correction = scanning.recordedDifference().negated();
         }
         CopySnapshot snapshot = scanning;
@@ -108,7 +108,7 @@ final class CopyVerifier implements AutoCloseable {
     BsonDocument pin() {
         return locked(() -> {
             Optional.ofNullable(pinned).ifPresent(CopySnapshot::close);
-            pinned = new CopySnapshot(parts.views().open(), plan);
+            pinned = new CopySnapshot(parts.snapshots().open(), plan);
             return new BsonDocument();
         });
     }

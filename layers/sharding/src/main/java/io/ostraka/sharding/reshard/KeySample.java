@@ -7,8 +7,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
@@ -31,13 +31,13 @@ final class KeySample {
     /** An index entry holds the index and record IDs besides its key. */
     private static final int ENTRY_OVERHEAD_BYTES = 20;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Indexer indexer;
     private final Ids random;
     private final Supplier<Volume> disk;
 
-    KeySample(Views views, Indexer indexer, Ids random, Supplier<Volume> disk) {
-        this.views = views;
+    KeySample(Snapshots snapshots, Indexer indexer, Ids random, Supplier<Volume> disk) {
+        this.snapshots = snapshots;
         this.indexer = indexer;
         this.random = random;
         this.disk = disk;
@@ -54,7 +54,7 @@ final class KeySample {
     }
 
     ReshardEstimateReply sizes(ReshardEstimateRequest request) {
-        views.catalog().find(request.namespace()).ifPresent(collection -> {
+        snapshots.catalog().find(request.namespace()).ifPresent(collection -> {
             SupportingIndex rules =
                     new SupportingIndex(request.namespace(), request.key(), false, true, !request.convertsIndexes());
             rules.checkSplittable(collection);
@@ -80,19 +80,19 @@ final class KeySample {
     }
 
     private Totals sample(Namespace namespace, int count, BiConsumer<CollectionEntry, RawDocument> consumer) {
-        try (View view = views.open()) {
-            CollectionEntry collection = view.find(namespace).orElse(null);
+        try (Snapshot snapshot = snapshots.open()) {
+            CollectionEntry collection = snapshot.find(namespace).orElse(null);
             if (collection == null) {
                 return Totals.ZERO;
             }
-            view.stored(collection).sampler().draw(count, random::random, document -> {
-                boolean owned = View.owns(collection, document);
+            snapshot.stored(collection).sampler().draw(count, random::random, document -> {
+                boolean owned = Snapshot.owns(collection, document);
                 if (owned) {
                     consumer.accept(collection, document);
                 }
                 return owned;
             });
-            return view.totals(collection);
+            return snapshot.totals(collection);
         }
     }
 }

@@ -13,7 +13,7 @@ import io.ostraka.core.task.Task;
 import io.ostraka.core.time.Signal;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.CopyEstimate;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
@@ -109,15 +109,15 @@ final class RecipientOperation implements ReshardStream.Owner {
     /** Cloning does not check for duplicates, while applying oplog entries does. */
     private void scanWhenCloned(Operation waiting) {
         var _ = waiting.await(signal, () -> streams.stream().allMatch(ReshardStream::isCloned), waiting.deadline());
-        try (View view = parts.views().open()) {
-            CollectionEntry copy = view.catalog().get(request.plan().hidden());
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            CollectionEntry copy = snapshot.catalog().get(request.plan().hidden());
             byte[] previous = new byte[0];
-            try (RecordCursor entries = view.stored(copy).scanIndex(copy.idIndex())) {
+            try (RecordCursor entries = snapshot.stored(copy).scanIndex(copy.idIndex())) {
                 while (entries.next()) {
                     waiting.checkAlive();
                     byte[] key = entries.indexKey();
                     if (Arrays.equals(key, previous)) {
-                        view.document(copy, entries.id()).ifPresent(document -> suspect(document.get("_id")));
+                        snapshot.document(copy, entries.id()).ifPresent(document -> suspect(document.get("_id")));
                     }
                     previous = key;
                 }

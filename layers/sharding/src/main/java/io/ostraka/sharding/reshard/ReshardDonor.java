@@ -19,7 +19,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -70,8 +70,8 @@ final class ReshardDonor {
     }
 
     private List<BsonDocument> rows() {
-        try (View view = parts.views().open()) {
-            return StoredRows.all(view, ReshardRows.DONORS);
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return StoredRows.all(snapshot, ReshardRows.DONORS);
         }
     }
 
@@ -93,15 +93,15 @@ final class ReshardDonor {
                 .toList();
     }
 
-    private static Optional<BsonDocument> row(View view, UUID id) {
-        return StoredRows.get(view, ReshardRows.DONORS, new BsonBinary(id));
+    private static Optional<BsonDocument> row(Snapshot snapshot, UUID id) {
+        return StoredRows.get(snapshot, ReshardRows.DONORS, new BsonBinary(id));
     }
 
     /** Returns an operation's state, or throws a transient error if this shard is not its donor. */
     DonorOperation donated(UUID id) {
         return known.computeIfAbsent(id, _ -> {
-            try (View view = parts.views().open()) {
-                ReshardPlan plan = ReshardRows.plan(row(view, id)
+            try (Snapshot snapshot = parts.snapshots().open()) {
+                ReshardPlan plan = ReshardRows.plan(row(snapshot, id)
                         .orElseThrow(() ->
                                 HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
                 parts.counters().reshards(plan.namespace());
@@ -124,8 +124,8 @@ final class ReshardDonor {
         }
         var _ = parts.refresher().refresh(plan.namespace(), operation);
         return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
-            Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.view());
-            if (reply.isPresent() && row(evaluation.view(), plan.id()).isEmpty()) {
+            Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.snapshot());
+            if (reply.isPresent() && row(evaluation.snapshot(), plan.id()).isEmpty()) {
                 evaluation.put(
                         ReshardRows.DONORS,
                         ReshardRows.donor(plan, reply.get().donor().t0()));
@@ -135,11 +135,11 @@ final class ReshardDonor {
     }
 
     /** Describes this shard's part of the collection, if it owns chunks. With {@code convertsIndexes}, any unique index is accepted. */
-    static Optional<DonateReply> describe(ReshardPlan plan, boolean convertsIndexes, ShardId self, View view) {
-        long start = row(view, plan.id())
+    static Optional<DonateReply> describe(ReshardPlan plan, boolean convertsIndexes, ShardId self, Snapshot snapshot) {
+        long start = row(snapshot, plan.id())
                 .map(state -> state.getInt64("t0").getValue())
-                .orElse(view.time());
-        return view.find(plan.namespace())
+                .orElse(snapshot.time());
+        return snapshot.find(plan.namespace())
                 .filter(found -> found.uuid().equals(plan.uuid())
                         && found.ownership()
                                 .filter(owned -> owned.version().generation().equals(plan.generation())
@@ -147,8 +147,8 @@ final class ReshardDonor {
                                 .isPresent())
                 .map(collection -> new DonateReply(
                         new Donor(self, start, collection.ownership().filter(_ -> plan.isRevert())),
-                        view.totals(collection).owned(),
-                        view.totals(collection).ownedBytes(),
+                        snapshot.totals(collection).owned(),
+                        snapshot.totals(collection).ownedBytes(),
                         collection.options(),
                         plan.isRevert() ? new BsonArray() : indexesOfCopy(plan, convertsIndexes, collection)));
     }
@@ -163,7 +163,7 @@ final class ReshardDonor {
                                 List.of(),
                                 parts.operation("reshardCollection"),
                                 evaluation -> {
-                                    row(evaluation.view(), id)
+                                    row(evaluation.snapshot(), id)
                                             .filter(state ->
                                                     state.getInt64("t0").getValue() < earliest)
                                             .ifPresent(state -> evaluation.put(
@@ -249,17 +249,18 @@ final class ReshardDonor {
         Operation draining = Operation.ofProcess("reshardCollection", "admin", bound);
         try {
             CollectionEntry entry =
-                    parts.views().catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
+                    parts.snapshots().catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
             parts.locks()
                     .drain(entry.ident(), all(entry.ownership().orElseThrow().key()), draining);
         } catch (CommandException e) {
             unblockQuietly(id, attempt); // A retry of this request may have led to the commit.
             throw e.code() == MAX_TIME_MS_EXPIRED ? late() : e;
         }
-        try (View view = parts.views().open()) {
-            CollectionEntry entry = view.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
-            donated.blockAt(view.time());
-            return new BlockReply(view.time(), view.totals(entry).ownedSum());
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            CollectionEntry entry =
+                    snapshot.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
+            donated.blockAt(snapshot.time());
+            return new BlockReply(snapshot.time(), snapshot.totals(entry).ownedSum());
         }
     }
 
@@ -282,13 +283,13 @@ final class ReshardDonor {
             UnaryOperator<Ownership> ownership) {
         Namespace namespace = donated.plan().namespace();
         return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
-            BsonDocument row = row(evaluation.view(), donated.plan().id()).orElseThrow(ReshardDonor::late);
+            BsonDocument row = row(evaluation.snapshot(), donated.plan().id()).orElseThrow(ReshardDonor::late);
             BsonDocument next = state.apply(row);
             if (next.equals(row)) {
                 return false;
             }
             evaluation
-                    .view()
+                    .snapshot()
                     .find(namespace)
                     .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
                     .flatMap(CollectionEntry::ownership)
@@ -350,7 +351,7 @@ final class ReshardDonor {
 
     /** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
     void dropReplaced(ReshardPlan plan, Operation operation) {
-        if (parts.views().catalog().find(plan.uuid()).isEmpty()) {
+        if (parts.snapshots().catalog().find(plan.uuid()).isEmpty()) {
             return;
         }
         // Refresh first, so that a stale router is redirected instead of finding no collection.
@@ -358,7 +359,7 @@ final class ReshardDonor {
         Departures.record(parts.atomicWrite(), plan.namespace().toString(), operation);
         parts.atomicWrite().run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
             evaluation
-                    .view()
+                    .snapshot()
                     .find(plan.namespace())
                     .filter(entry -> entry.uuid().equals(plan.uuid()))
                     .ifPresent(entry -> evaluation.drop(entry.namespace()));
@@ -369,8 +370,8 @@ final class ReshardDonor {
     /** Deletes the operation's state and unblocks writes. */
     void forget(ReshardPlan plan, Operation operation) {
         Optional<BsonDocument> stored;
-        try (View view = parts.views().open()) {
-            stored = row(view, plan.id());
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            stored = row(snapshot, plan.id());
         }
         if (stored.isPresent()) {
             DonorOperation donated = donated(plan.id());

@@ -13,7 +13,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CopyFeed;
 import io.ostraka.sharding.mover.MoverParts;
@@ -49,7 +49,7 @@ final class ReshardFeed extends CopyFeed {
     }
 
     CloneBatch documents(Optional<BsonBinary> after, Operation operation) {
-        parts.views()
+        parts.snapshots()
                 .catalog()
                 .find(donor.plan().uuid())
                 .flatMap(this::sharedScan)
@@ -87,7 +87,7 @@ final class ReshardFeed extends CopyFeed {
 
     private void checkLag(CatchUpBatch batch) {
         CatchUpLag lag = donor.lag(recipient);
-        lag.afterBatch(batch.upTo(), batch.more(), parts.views().time());
+        lag.afterBatch(batch.upTo(), batch.more(), parts.snapshots().time());
         if (lag.isDiverging()) {
             throw ErrorCode.OPERATION_FAILED.because(
                     "Resharding of '%s' cannot catch up: for over an hour, it was written faster than shard '%s' could copy it. Retry when there are fewer writes.",
@@ -97,11 +97,11 @@ final class ReshardFeed extends CopyFeed {
 
     /** Scans in RecordId order. */
     @Override
-    protected boolean scan(View view, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
+    protected boolean scan(Snapshot snapshot, CollectionEntry collection, Optional<byte[]> after, Collector batch) {
         CloneSource source = new CloneSource(
-                view,
+                snapshot,
                 collection,
-                donor.cloneLimit().included(view, collection),
+                donor.cloneLimit().included(snapshot, collection),
                 parts.limits().rowsScanned());
         byte[] position = after.orElse(SharedScan.START);
         SharedScan.Visitor visitor = new OrderKeyBudget(collection, donor.plan().key(), batch::add);
@@ -118,16 +118,16 @@ final class ReshardFeed extends CopyFeed {
 
     /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
     @Override
-    protected void translate(View view, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
+    protected void translate(Snapshot snapshot, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
         batch.addSession(entry.header());
-        if (OplogImages.isSuperseded(view.store(), collection.ident(), entry)) {
+        if (OplogImages.isSuperseded(snapshot.store(), collection.ident(), entry)) {
             return;
         }
         RawCursor id = entry.header().documentKey().orElseThrow().find("_id");
         // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
         List<StoredRecord> current = Lookup.isUnique(collection)
                 ? List.of()
-                : Lookup.all(view, collection, collection.collation().key(id));
+                : Lookup.all(snapshot, collection, collection.collation().key(id));
         if (current.size() > 1) {
             throw RecipientOperation.sameId(donor.plan().namespace(), id.value());
         }

@@ -10,7 +10,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.mover.MoverParts;
@@ -55,8 +55,8 @@ final class ReshardRecipient implements AutoCloseable {
         return identity.get().orElseThrow().shard();
     }
 
-    private static Optional<BsonDocument> row(View view, UUID id) {
-        return StoredRows.get(view, ReshardRows.RECIPIENTS, new BsonBinary(id));
+    private static Optional<BsonDocument> row(Snapshot snapshot, UUID id) {
+        return StoredRows.get(snapshot, ReshardRows.RECIPIENTS, new BsonBinary(id));
     }
 
     /** Starts or resumes the copy if it is not running, and waits briefly for it to catch up. */
@@ -70,8 +70,8 @@ final class ReshardRecipient implements AutoCloseable {
     }
 
     private Totals totals(ReshardPlan plan) {
-        try (View view = parts.views().open()) {
-            return view.totals(view.catalog().get(plan.hidden()));
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return snapshot.totals(snapshot.catalog().get(plan.hidden()));
         }
     }
 
@@ -135,7 +135,7 @@ final class ReshardRecipient implements AutoCloseable {
 
     private void createCopy(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
-        Optional<CollectionEntry> left = parts.views()
+        Optional<CollectionEntry> left = parts.snapshots()
                 .catalog()
                 .find(plan.hidden())
                 .filter(entry -> !entry.uuid().equals(plan.newUuid()));
@@ -144,7 +144,7 @@ final class ReshardRecipient implements AutoCloseable {
         }
         boolean unused = parts.collections().create(plan.hidden(), definition(request), operation);
         parts.atomicWrite().run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
-            if (row(evaluation.view(), plan.id()).isEmpty()) {
+            if (row(evaluation.snapshot(), plan.id()).isEmpty()) {
                 evaluation.put(ReshardRows.RECIPIENTS, ReshardRows.recipient(plan));
             }
             return null;
@@ -170,7 +170,7 @@ final class ReshardRecipient implements AutoCloseable {
             if (copy != null) {
                 copy.stop();
             }
-            boolean isHere = parts.views()
+            boolean isHere = parts.snapshots()
                     .catalog()
                     .find(plan.hidden())
                     .filter(entry -> entry.uuid().equals(plan.newUuid()))
@@ -182,7 +182,7 @@ final class ReshardRecipient implements AutoCloseable {
             if (isHere) {
                 boolean unused = parts.collections().drop(plan.hidden(), operation);
             }
-            for (CollectionEntry entry : parts.views().catalog().ofDatabase("config")) {
+            for (CollectionEntry entry : parts.snapshots().catalog().ofDatabase("config")) {
                 if (ReshardRows.isProgress(entry.namespace(), plan.id())) {
                     boolean unused = parts.collections().drop(entry.namespace(), operation);
                 }

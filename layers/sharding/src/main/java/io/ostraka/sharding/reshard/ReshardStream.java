@@ -7,7 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.migration.ReshardWriter;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.CopyPosition;
 import io.ostraka.sharding.mover.CopyStream;
@@ -88,8 +88,8 @@ final class ReshardStream extends CopyStream {
                         request.donors().size(),
                         donor.ownership()));
         nextAcknowledgment = Deadline.in(parts.clock(), ACKNOWLEDGE_MILLIS);
-        try (View view = parts.views().open()) {
-            position = StoredRows.all(view, progress).stream()
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            position = StoredRows.all(snapshot, progress).stream()
                     .findFirst()
                     .map(CopyPosition::in)
                     .orElse(new CopyPosition(Optional.empty(), plan.isRevert(), donor.t0(), 0));
@@ -147,7 +147,7 @@ final class ReshardStream extends CopyStream {
     protected BsonDocument catchUpRequest(CopyPosition from) {
         requestedSeconds = Math.max(
                 parts.clock().wallMillis() / 1000,
-                CatchUpPace.seconds(parts.views().time()));
+                CatchUpPace.seconds(parts.snapshots().time()));
         return new ReshardRowsRequest(plan.id(), self, from.upTo(), from.skip(), acknowledged).toBson();
     }
 

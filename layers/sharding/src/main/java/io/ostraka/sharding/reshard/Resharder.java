@@ -8,7 +8,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.mover.MoverParts;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
@@ -64,7 +64,7 @@ public final class Resharder implements AutoCloseable {
     public Resharder(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
         this.parts = parts;
         donor = new ReshardDonor(parts);
-        sample = new KeySample(parts.views(), parts.units().indexer(), parts.ids(), parts.disk());
+        sample = new KeySample(parts.snapshots(), parts.units().indexer(), parts.ids(), parts.disk());
         recipient = new ReshardRecipient(parts, identity);
     }
 
@@ -98,9 +98,9 @@ public final class Resharder implements AutoCloseable {
                                 .orElseThrow(CopyVerifier::snapshotLost)
                                 .digest(request, operation))),
                 step(DescribeRequest.NAME, DescribeRequest::parse, (request, _) -> {
-                    try (View view = parts.views().open()) {
+                    try (Snapshot snapshot = parts.snapshots().open()) {
                         return reply(ReshardDonor.describe(
-                                request.plan(), request.convertsIndexes(), recipient.self(), view));
+                                request.plan(), request.convertsIndexes(), recipient.self(), snapshot));
                     }
                 }),
                 step(
@@ -218,10 +218,10 @@ public final class Resharder implements AutoCloseable {
     private CopyVerifier verifier(ReshardPlan plan) {
         parts.term().operation().checkAlive();
         return verifiers.computeIfAbsent(plan.id(), id -> {
-            try (View view = parts.views().open()) {
+            try (Snapshot snapshot = parts.snapshots().open()) {
                 if (Stream.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS)
-                        .allMatch(states ->
-                                StoredRows.get(view, states, new BsonBinary(id)).isEmpty())) {
+                        .allMatch(states -> StoredRows.get(snapshot, states, new BsonBinary(id))
+                                .isEmpty())) {
                     throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
                             "The resharding of '%s' has ended", plan.namespace());
                 }

@@ -49,7 +49,7 @@ final class TrialClone {
 
     /** Returns the collections of trials, which are leftovers on a new primary. */
     static List<Namespace> collections(MoverParts parts) {
-        return parts.views().catalog().all().stream()
+        return parts.snapshots().catalog().all().stream()
                 .map(CollectionEntry::namespace)
                 .filter(name -> name.collection().startsWith(PREFIX))
                 .toList();

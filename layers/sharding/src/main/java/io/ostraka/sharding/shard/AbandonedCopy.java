@@ -2,7 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import org.jspecify.annotations.NullMarked;
 
@@ -14,28 +14,28 @@ import org.jspecify.annotations.NullMarked;
 final class AbandonedCopy {
     private AbandonedCopy() {}
 
-    static boolean exists(View view, Namespace namespace, KnownPlacement placement) {
+    static boolean exists(Snapshot snapshot, Namespace namespace, KnownPlacement placement) {
         return !placement.renaming()
                 && !ReshardPlan.isCopy(namespace)
-                && view.find(namespace)
+                && snapshot.find(namespace)
                         .filter(copy -> placement
                                 .table()
                                 .filter(table -> table.head().uuid().equals(copy.uuid()))
                                 .isEmpty())
-                        .filter(copy -> ownsNothing(view, copy) && !isReceiving(view, copy))
+                        .filter(copy -> ownsNothing(snapshot, copy) && !isReceiving(snapshot, copy))
                         .isPresent();
     }
 
-    private static boolean ownsNothing(View view, CollectionEntry copy) {
-        return view.totals(copy).owned() == 0
+    private static boolean ownsNothing(Snapshot snapshot, CollectionEntry copy) {
+        return snapshot.totals(copy).owned() == 0
                 && copy.ownership()
                         .filter(ownership ->
                                 !ownership.isPrepared() && ownership.owned().isEmpty())
                         .isPresent();
     }
 
-    private static boolean isReceiving(View view, CollectionEntry copy) {
-        return StoredRows.all(view, MoveRows.RECEIPTS).stream()
+    private static boolean isReceiving(Snapshot snapshot, CollectionEntry copy) {
+        return StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
                 .anyMatch(receipt -> MoveRows.uuid(receipt).equals(copy.uuid()));
     }
 }

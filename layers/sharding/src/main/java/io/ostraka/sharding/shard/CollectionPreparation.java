@@ -23,8 +23,8 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.IndexDefinition;
@@ -62,7 +62,7 @@ public final class CollectionPreparation {
             ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE,
             ErrorCode.INDEX_NOT_FOUND);
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionWriter collectionWriter;
     private final IndexWriter indexWriter;
     private final CollectionWriter unseenCollections;
@@ -77,14 +77,14 @@ public final class CollectionPreparation {
     private final Map<Namespace, Long> latest = new ConcurrentHashMap<>();
 
     public CollectionPreparation(
-            Views views,
+            Snapshots snapshots,
             CollectionWriter collectionWriter,
             IndexWriter indexWriter,
             CollectionWriter unseenCollections,
             AtomicWrite atomicWrite,
             WriteUnits units,
             Clock clock) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.collectionWriter = collectionWriter;
         this.indexWriter = indexWriter;
         this.unseenCollections = unseenCollections;
@@ -103,7 +103,7 @@ public final class CollectionPreparation {
     BsonDocument prepare(SupportingIndex index, boolean unsplittable, Operation operation) {
         long request = begin(index.namespace());
         for (int begun = 1; ; begun++) {
-            if (unsplittable && views.catalog().find(index.namespace()).isEmpty()) {
+            if (unsplittable && snapshots.catalog().find(index.namespace()).isEmpty()) {
                 throw NAMESPACE_NOT_FOUND.because(
                         "'%s' was dropped or renamed during the operation", index.namespace());
             }
@@ -150,7 +150,7 @@ public final class CollectionPreparation {
     private BsonDocument once(SupportingIndex index, boolean unsplittable, long request, Operation operation) {
         Namespace namespace = index.namespace();
         awaitIndexBuilds(namespace, operation);
-        Optional<CollectionEntry> existing = views.catalog().find(namespace);
+        Optional<CollectionEntry> existing = snapshots.catalog().find(namespace);
         existing.ifPresent(entry -> {
             entry.checkIsCollection();
             if (!unsplittable) {
@@ -164,9 +164,9 @@ public final class CollectionPreparation {
         if (existing.isPresent() && !missing.isEmpty()) {
             indexWriter.create(namespace, missing, operation);
         }
-        UUID uuid = views.catalog().get(namespace).uuid();
+        UUID uuid = snapshots.catalog().get(namespace).uuid();
         block(index, uuid, request, operation);
-        CollectionEntry entry = views.catalog().get(namespace);
+        CollectionEntry entry = snapshots.catalog().get(namespace);
         BsonArray indexes = new BsonArray();
         entry.indexes().stream()
                 .filter(each -> each.isReady() && !each.definition().isId())
@@ -181,8 +181,8 @@ public final class CollectionPreparation {
         if (index.key().fields().stream().noneMatch(NUMERIC_COMPONENT.asPredicate())) {
             return;
         }
-        try (View view = views.open();
-                RecordCursor records = view.stored(entry).scan()) {
+        try (Snapshot snapshot = snapshots.open();
+                RecordCursor records = snapshot.stored(entry).scan()) {
             while (records.next()) {
                 operation.checkAlive();
                 var _ = index.key().keyOf(records.document());
@@ -193,19 +193,19 @@ public final class CollectionPreparation {
     /** Migrations copy only finished indexes, and no coordinator knows of a build on an untracked collection. */
     private void awaitIndexBuilds(Namespace namespace, Operation operation) {
         while (true) {
-            long seen = views.progress().catalogChanges();
-            if (views.catalog().find(namespace).stream()
+            long seen = snapshots.progress().catalogChanges();
+            if (snapshots.catalog().find(namespace).stream()
                     .flatMap(entry -> entry.indexes().stream())
                     .allMatch(IndexEntry::isReady)) {
                 return;
             }
-            var _ = operation.await(views.progress().catalogChangeAfter(seen));
+            var _ = operation.await(snapshots.progress().catalogChangeAfter(seen));
         }
     }
 
     /** Creates the index that a key with defaults needs and, if requested, the shard key index of an empty collection. */
     void createMissingIndexes(SupportingIndex index, boolean createIfEmpty, Operation operation) {
-        CollectionEntry entry = views.catalog().get(index.namespace());
+        CollectionEntry entry = snapshots.catalog().get(index.namespace());
         List<IndexDefinition> missing = index.missing(Optional.of(entry), createIfEmpty && isEmpty(index.namespace()));
         if (!missing.isEmpty()) {
             indexWriter.create(index.namespace(), missing, operation);
@@ -222,9 +222,9 @@ public final class CollectionPreparation {
     }
 
     boolean isEmpty(Namespace namespace) {
-        try (View view = views.open()) {
-            return view.find(namespace)
-                    .map(entry -> view.totals(entry).documents() == 0)
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.find(namespace)
+                    .map(entry -> snapshot.totals(entry).documents() == 0)
                     .orElse(true);
         }
     }
@@ -261,7 +261,7 @@ public final class CollectionPreparation {
             setBlocked(index, uuid, request, operation);
             Operation draining = Operation.ofProcess("shardCollection", "admin", Deadline.in(clock, millis));
             try {
-                int ident = views.catalog().get(namespace).ident();
+                int ident = snapshots.catalog().get(namespace).ident();
                 units.primary().locks().drain(ident, all(index.key()), draining);
                 return;
             } catch (CommandException e) {
@@ -281,12 +281,12 @@ public final class CollectionPreparation {
         atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
             checkLatest(namespace, request);
             CollectionEntry entry = evaluation
-                    .view()
+                    .snapshot()
                     .find(namespace)
                     .filter(found -> found.uuid().equals(uuid))
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", namespace));
             entry.checkNoIndexBuild("shard or move");
-            boolean empty = evaluation.view().totals(entry).documents() == 0;
+            boolean empty = evaluation.snapshot().totals(entry).documents() == 0;
             if (!index.missing(Optional.of(entry), empty).isEmpty()) {
                 throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");
             }
@@ -309,7 +309,7 @@ public final class CollectionPreparation {
         atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
             checkLatest(namespace, request);
             boolean untracked = evaluation
-                    .view()
+                    .snapshot()
                     .find(namespace)
                     .filter(found -> found.uuid().equals(uuid))
                     .filter(found -> found.ownership().isEmpty())

@@ -6,8 +6,8 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.layout.ShardKeyIndex;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import java.util.ArrayList;
@@ -25,21 +25,21 @@ public final class DataSizesCommand {
     private DataSizesCommand() {}
 
     public static Command<?> of(
-            Views views, LongSupplier freeBytes, BooleanSupplier fsyncLocked, IntSupplier maxMigrations) {
+            Snapshots snapshots, LongSupplier freeBytes, BooleanSupplier fsyncLocked, IntSupplier maxMigrations) {
         return CommandSpec.internal(DataSizesRequest.NAME, CommandRequirements.Kind.READ, DataSizesRequest::parse)
                 .handle((_, _) -> sizes(
-                                views, freeBytes.getAsLong(), fsyncLocked.getAsBoolean(), maxMigrations.getAsInt())
+                                snapshots, freeBytes.getAsLong(), fsyncLocked.getAsBoolean(), maxMigrations.getAsInt())
                         .toBson());
     }
 
-    private static DataSizesReply sizes(Views views, long freeBytes, boolean fsyncLocked, int maxMigrations) {
+    private static DataSizesReply sizes(Snapshots snapshots, long freeBytes, boolean fsyncLocked, int maxMigrations) {
         Map<String, Long> bytes = new LinkedHashMap<>();
         List<String> withoutKeyIndex = new ArrayList<>();
         Map<String, List<String>> untrackedBuilds = new LinkedHashMap<>();
-        try (View view = views.open()) {
-            for (CollectionEntry entry : view.catalog().all(CollectionTrait.TRACKED)) {
+        try (Snapshot snapshot = snapshots.open()) {
+            for (CollectionEntry entry : snapshot.catalog().all(CollectionTrait.TRACKED)) {
                 String name = entry.namespace().toString();
-                bytes.put(name, view.totals(entry).ownedBytes());
+                bytes.put(name, snapshot.totals(entry).ownedBytes());
                 // A shard without chunks gets the indexes when it receives one.
                 if (!entry.ownership().get().owned().isEmpty()
                         && ShardKeyIndex.choose(entry, entry.ownership().get().key())
@@ -47,7 +47,7 @@ public final class DataSizesCommand {
                     withoutKeyIndex.add(name);
                 }
             }
-            for (CollectionEntry entry : view.catalog().all(CollectionTrait.BUILDING_INDEX)) {
+            for (CollectionEntry entry : snapshot.catalog().all(CollectionTrait.BUILDING_INDEX)) {
                 if (entry.ownership().isEmpty()) {
                     List<String> building = entry.indexes().stream()
                             .filter(index -> !index.isReady())

@@ -2,7 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -26,7 +26,7 @@ public final class Departures {
     /** Records a departure. Call it after the config servers have committed the change, and before dropping the local data. */
     public static void record(AtomicWrite write, String name, Operation operation) {
         var _ = write.run(List.of(NAMESPACE), List.of(), operation, evaluation -> {
-            BsonInt64 number = new BsonInt64(latest(evaluation.view()) + 1);
+            BsonInt64 number = new BsonInt64(latest(evaluation.snapshot()) + 1);
             for (BsonInt32 id : List.of(COUNTER, slot(name))) {
                 evaluation.put(NAMESPACE, new BsonDocument("_id", id).append(NUMBER, number));
             }
@@ -35,21 +35,21 @@ public final class Departures {
     }
 
     /** Returns the number of the latest departure of any name, or 0. */
-    static long latest(View view) {
-        return read(view, COUNTER);
+    static long latest(Snapshot snapshot) {
+        return read(snapshot, COUNTER);
     }
 
     /** Returns the number of a name's latest departure, or 0. */
-    static long latest(View view, String name) {
-        return read(view, slot(name));
+    static long latest(Snapshot snapshot, String name) {
+        return read(snapshot, slot(name));
     }
 
     private static BsonInt32 slot(String name) {
         return new BsonInt32(Math.floorMod(name.hashCode(), SLOTS));
     }
 
-    private static long read(View view, BsonInt32 id) {
-        return StoredRows.get(view, NAMESPACE, id)
+    private static long read(Snapshot snapshot, BsonInt32 id) {
+        return StoredRows.get(snapshot, NAMESPACE, id)
                 .map(row -> row.getInt64(NUMBER).getValue())
                 .orElse(0L);
     }

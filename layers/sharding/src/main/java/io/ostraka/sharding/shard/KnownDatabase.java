@@ -1,6 +1,6 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -22,8 +22,8 @@ record KnownDatabase(BsonDocument version, Set<String> tracked, long configTime,
     }
 
     /** Whether a name has not left this shard since. The primary of another term may have run a release without departures. */
-    boolean isCurrent(String name, View view) {
-        return view.position().term() == term && Departures.latest(view, name) <= departures;
+    boolean isCurrent(String name, Snapshot snapshot) {
+        return snapshot.position().term() == term && Departures.latest(snapshot, name) <= departures;
     }
 
     boolean hasMoved() {

@@ -17,8 +17,8 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.prepared.PreparedRows;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -79,7 +79,7 @@ import org.bson.BsonDocument;
  */
 public final class PlacementCommands {
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionWriter collectionWriter;
     private final CollectionWriter unseenCollections;
     private final IndexWriter unseenIndexes;
@@ -101,7 +101,7 @@ public final class PlacementCommands {
     }
 
     public PlacementCommands(
-            Views views,
+            Snapshots snapshots,
             CollectionWriter collectionWriter,
             CollectionWriter unseenCollections,
             IndexWriter unseenIndexes,
@@ -112,7 +112,7 @@ public final class PlacementCommands {
             Identities identities,
             RangeDeleter deleter,
             CollectionPreparation preparation) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.collectionWriter = collectionWriter;
         this.unseenCollections = unseenCollections;
         this.unseenIndexes = unseenIndexes;
@@ -205,7 +205,7 @@ public final class PlacementCommands {
                     operation);
         }
         List<String> databases = new ArrayList<>();
-        for (String name : views.catalog().databases()) {
+        for (String name : snapshots.catalog().databases()) {
             if (!List.of("admin", "config", "local").contains(name)) {
                 databases.add(name);
             }
@@ -221,7 +221,8 @@ public final class PlacementCommands {
                 request.has(ShardingOption.IMPLICITLY_CREATE_INDEX),
                 request.has(ShardingOption.ENFORCE_UNIQUENESS_CHECK));
         if (!request.has(ShardingOption.UNSPLITTABLE)) {
-            views.catalog()
+            snapshots
+                    .catalog()
                     .find(request.namespace())
                     .ifPresent(entry -> index.checkCollation(entry, request.has(ShardingOption.SIMPLE_COLLATION)));
         }
@@ -232,11 +233,11 @@ public final class PlacementCommands {
     private BsonDocument checkIndex(CheckKeyIndexRequest request, Operation operation) {
         SupportingIndex index = new SupportingIndex(
                 request.namespace(), request.key(), request.unique(), true, request.enforceUniquenessCheck());
-        preparation.checkShardable(index, views.catalog().get(request.namespace()), operation);
+        preparation.checkShardable(index, snapshots.catalog().get(request.namespace()), operation);
         boolean createIfEmpty = CheckKeyIndexRequest.CREATE_IF_EMPTY.equals(
                 operation.options().comment().orElse(null));
         preparation.createMissingIndexes(index, createIfEmpty, operation);
-        CollectionEntry entry = views.catalog().get(request.namespace());
+        CollectionEntry entry = snapshots.catalog().get(request.namespace());
         if (!index.missing(Optional.of(entry), false).isEmpty()) {
             throw INVALID_OPTIONS.because("'%s' has no index for the shard key %s", request.namespace(), index.key());
         }
@@ -246,7 +247,8 @@ public final class PlacementCommands {
     private BsonDocument create(CreateCollectionRequest request, Operation operation) {
         List<IndexDefinition> indexes = request.indexDefinitions();
         // An empty collection of another life may be left from a change that was stopped.
-        Optional<UUID> other = views.catalog()
+        Optional<UUID> other = snapshots
+                .catalog()
                 .find(request.namespace())
                 .map(CollectionEntry::uuid)
                 .filter(uuid -> !uuid.equals(request.uuid()));
@@ -293,7 +295,8 @@ public final class PlacementCommands {
     }
 
     private boolean isHere(Namespace namespace, UUID uuid) {
-        return views.catalog()
+        return snapshots
+                .catalog()
                 .find(namespace)
                 .map(entry -> entry.uuid().equals(uuid))
                 .orElse(false);
@@ -329,7 +332,8 @@ public final class PlacementCommands {
             boolean ignored =
                     writer(request.unseen()).drop(to, request.replaced().get(), operation);
         }
-        Optional<UUID> other = views.catalog()
+        Optional<UUID> other = snapshots
+                .catalog()
                 .find(to)
                 .map(CollectionEntry::uuid)
                 .filter(found ->
@@ -364,7 +368,7 @@ public final class PlacementCommands {
         if (!stillDropped.getAsBoolean()) {
             return new BsonDocument();
         }
-        for (CollectionEntry entry : views.catalog().ofDatabase(database)) {
+        for (CollectionEntry entry : snapshots.catalog().ofDatabase(database)) {
             refresher.forget(entry.namespace());
         }
         guard.forget(database);
@@ -394,14 +398,14 @@ public final class PlacementCommands {
     }
 
     private BsonDocument untracked(UntrackedRequest request, Operation operation) {
-        for (CollectionEntry entry : views.catalog().ofDatabase(request.database())) {
+        for (CollectionEntry entry : snapshots.catalog().ofDatabase(request.database())) {
             if (entry.ownership().isPresent()
                     && !request.tracked().contains(entry.namespace().toString())) {
                 // It was tracked, and who should have told this shard that it is no more may be gone.
                 KnownPlacement unused = refresher.refresh(entry.namespace(), operation);
             }
         }
-        List<CollectionEntry> entries = List.copyOf(views.catalog().ofDatabase(request.database()));
+        List<CollectionEntry> entries = List.copyOf(snapshots.catalog().ofDatabase(request.database()));
         return new UntrackedReply(
                         entries.stream()
                                 .filter(entry -> !entry.isView() && isUntracked(entry))
@@ -444,11 +448,11 @@ public final class PlacementCommands {
         Departures.record(atomicWrite, namespace.toString(), operation);
         return atomicWrite.run(List.of(namespace), List.of(), operation, evaluation -> {
             Optional<CollectionEntry> found = evaluation
-                    .view()
+                    .snapshot()
                     .find(namespace)
                     .filter(entry -> entry.uuid().equals(uuid));
             boolean used = found.filter(entry -> ReshardPlan.isCopy(namespace)
-                            || evaluation.view().totals(entry).documents() > 0
+                            || evaluation.snapshot().totals(entry).documents() > 0
                             || entry.ownership()
                                     .filter(owned -> owned.isPrepared()
                                             ? !prepared
@@ -464,23 +468,23 @@ public final class PlacementCommands {
 
     private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
         long ranges = deleter.finishAll();
-        try (View view = views.open()) {
-            int reshardings = StoredRows.all(view, ReshardRows.DONORS).size()
-                    + StoredRows.all(view, ReshardRows.RECIPIENTS).size();
+        try (Snapshot snapshot = snapshots.open()) {
+            int reshardings = StoredRows.all(snapshot, ReshardRows.DONORS).size()
+                    + StoredRows.all(snapshot, ReshardRows.RECIPIENTS).size();
             return new CleanUpReply(
                             ranges,
                             transactions
-                                    .shown(view)
+                                    .shown(snapshot)
                                     .getNumber("currentPrepared")
                                     .longValue(),
-                            StoredRows.all(view, PreparedRows.COORDINATORS).size(),
+                            StoredRows.all(snapshot, PreparedRows.COORDINATORS).size(),
                             reshardings)
                     .toBson();
         }
     }
 
     private BsonDocument dropLeft(DropLeftRequest request, Operation operation) {
-        for (CollectionEntry entry : views.catalog().all()) {
+        for (CollectionEntry entry : snapshots.catalog().all()) {
             if (!List.of("admin", "config", "local").contains(entry.namespace().database())) {
                 BsonDocument unused = dropEmptied(entry.namespace(), entry.uuid(), operation);
             }

@@ -18,8 +18,8 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.state.MigrationDonorState;
@@ -56,7 +56,7 @@ public final class PlacementRefresher {
     /** Collections that can be learnt of at the same time, about. */
     private static final int LOCKS = 256;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final AtomicWrite atomicWrite;
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
@@ -72,14 +72,14 @@ public final class PlacementRefresher {
 
     /** @param orphanDelayMillis how long documents stay that a move left behind, for cursors that still read them */
     public PlacementRefresher(
-            Views views,
+            Snapshots snapshots,
             AtomicWrite atomicWrite,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
             LongSupplier orphanDelayMillis,
             RefreshCounters counters) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.atomicWrite = atomicWrite;
         this.counters = counters;
         this.config = config;
@@ -168,7 +168,7 @@ public final class PlacementRefresher {
             writer(operation).run(MOVES, List.of(namespace), operation, evaluation -> {
                 release.ifPresent(Runnable::run);
                 evaluation
-                        .view()
+                        .snapshot()
                         .find(namespace)
                         .ifPresent(entry -> new Handover(evaluation, entry).take(placement, release.isPresent()));
                 return null;
@@ -182,15 +182,15 @@ public final class PlacementRefresher {
     }
 
     private void dropAbandonedCopy(Namespace namespace, KnownPlacement placement, Operation operation) {
-        try (View view = views.open()) {
-            if (!AbandonedCopy.exists(view, namespace, placement)) {
+        try (Snapshot snapshot = snapshots.open()) {
+            if (!AbandonedCopy.exists(snapshot, namespace, placement)) {
                 return;
             }
         }
         Departures.record(writer(operation), namespace.toString(), operation);
         boolean dropped = writer(operation)
                 .run(List.of(namespace, MoveRows.RECEIPTS), List.of(), operation, evaluation -> {
-                    boolean exists = AbandonedCopy.exists(evaluation.view(), namespace, placement);
+                    boolean exists = AbandonedCopy.exists(evaluation.snapshot(), namespace, placement);
                     if (exists) {
                         evaluation.drop(namespace);
                     }
@@ -207,7 +207,8 @@ public final class PlacementRefresher {
 
     /** No migration can be running yet in a generation that this shard has not recorded. */
     private boolean isNewGeneration(RoutingTable table) {
-        return views.catalog()
+        return snapshots
+                .catalog()
                 .find(table.namespace())
                 .flatMap(CollectionEntry::ownership)
                 .filter(known ->
@@ -249,9 +250,9 @@ public final class PlacementRefresher {
         RoutingTable table = placement.table().get();
         Optional<ReshardSwap> swap;
         boolean onlyGives;
-        try (View view = views.open()) {
-            swap = ReshardSwap.of(view, table, identity.get().orElseThrow().shard());
-            onlyGives = swap.map(found -> found.onlyGives(view)).orElse(false);
+        try (Snapshot snapshot = snapshots.open()) {
+            swap = ReshardSwap.of(snapshot, table, identity.get().orElseThrow().shard());
+            onlyGives = swap.map(found -> found.onlyGives(snapshot)).orElse(false);
         }
         if (onlyGives) {
             Departures.record(atomicWrite, table.namespace().toString(), operation);
@@ -294,7 +295,7 @@ public final class PlacementRefresher {
                 // Without its ownership, an abandoned copy that cannot be dropped yet would have no orphans.
                 boolean keepsOrphans = before.isPresent()
                         && before.get().owned().isEmpty()
-                        && evaluation.view().totals(entry).unowned() > 0;
+                        && evaluation.snapshot().totals(entry).unowned() > 0;
                 if (before.isPresent()
                         && !keepsOrphans
                         && (release || !before.get().isPrepared())) {
@@ -346,7 +347,7 @@ public final class PlacementRefresher {
         /** A DDL operation's release can arrive late, and must not end the critical section of a migration or resharding. */
         private Ownership withCriticalSections(Ownership released) {
             Ownership blocked = released;
-            for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.DONATIONS)) {
+            for (BsonDocument row : StoredRows.all(evaluation.snapshot(), MoveRows.DONATIONS)) {
                 if (!MoveRows.uuid(row).equals(entry.uuid())) {
                     continue;
                 }
@@ -359,7 +360,7 @@ public final class PlacementRefresher {
             }
             // A resharding donor changes its state under the ownership lock, which is held here.
             KeyRange all = new KeyRange(released.key().lowest(), released.key().highest());
-            for (BsonDocument row : StoredRows.all(evaluation.view(), ReshardRows.DONORS)) {
+            for (BsonDocument row : StoredRows.all(evaluation.snapshot(), ReshardRows.DONORS)) {
                 if (ReshardRows.plan(row).uuid().equals(entry.uuid())) {
                     blocked = switch (ReshardDonorState.of(row)) {
                         case BLOCKED -> blocked.block(all);
@@ -373,7 +374,7 @@ public final class PlacementRefresher {
 
         private Ownership give(Ownership before, Ownership now) {
             Ownership left = now;
-            for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.DONATIONS)) {
+            for (BsonDocument row : StoredRows.all(evaluation.snapshot(), MoveRows.DONATIONS)) {
                 KeyRange range = MoveRows.range(row);
                 boolean mine = MoveRows.uuid(row).equals(entry.uuid())
                         && MigrationDonorState.of(row) == MigrationDonorState.COMMITTING
@@ -393,7 +394,7 @@ public final class PlacementRefresher {
         }
 
         private void receive(Ownership before, Ownership now) {
-            for (BsonDocument row : StoredRows.all(evaluation.view(), MoveRows.RECEIPTS)) {
+            for (BsonDocument row : StoredRows.all(evaluation.snapshot(), MoveRows.RECEIPTS)) {
                 KeyRange range = MoveRows.range(row);
                 boolean mine = MoveRows.uuid(row).equals(entry.uuid())
                         && MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED

@@ -21,8 +21,8 @@ import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.migration.OrphanDeleter;
 import io.ostraka.node.migration.OrphanScan;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -62,7 +62,7 @@ public final class RangeDeleter {
 
     private static final OrphanDeleter.Deletion NO_DELETION = new OrphanDeleter.Deletion(0, 0, () -> 0);
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final OrphanDeleter orphans;
     private final AtomicWrite atomicWrite;
     private final Clock clock;
@@ -80,7 +80,7 @@ public final class RangeDeleter {
     private final Set<BsonDocument> damaged = new HashSet<>();
 
     public RangeDeleter(
-            Views views,
+            Snapshots snapshots,
             OrphanDeleter orphans,
             AtomicWrite atomicWrite,
             Clock clock,
@@ -88,7 +88,7 @@ public final class RangeDeleter {
             ShardCounters counters,
             BackgroundScheduler background,
             TaskScope term) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.orphans = orphans;
         this.atomicWrite = atomicWrite;
         this.counters = counters;
@@ -128,8 +128,8 @@ public final class RangeDeleter {
     }
 
     private List<BsonDocument> rows() {
-        try (View view = views.open()) {
-            return StoredRows.all(view, MoveRows.RANGE_DELETIONS);
+        try (Snapshot snapshot = snapshots.open()) {
+            return StoredRows.all(snapshot, MoveRows.RANGE_DELETIONS);
         }
     }
 
@@ -167,7 +167,7 @@ public final class RangeDeleter {
     /** Cleans up a collection now. @return its ranges that are still not clean */
     public long finish(Namespace namespace) {
         // By its identity: it may have had another name when the ranges were given away.
-        Optional<UUID> collection = views.catalog().find(namespace).map(CollectionEntry::uuid);
+        Optional<UUID> collection = snapshots.catalog().find(namespace).map(CollectionEntry::uuid);
         Predicate<BsonDocument> meant = row -> collection.equals(Optional.of(MoveRows.uuid(row)));
         rows().stream().filter(meant).forEach(this::cleanNow);
         return rows().stream().filter(meant).count();
@@ -234,20 +234,22 @@ public final class RangeDeleter {
         }
 
         private void purgeSpan(long time) {
-            Optional<CollectionEntry> collection = views.catalog().find(MoveRows.uuid(task));
+            Optional<CollectionEntry> collection = snapshots.catalog().find(MoveRows.uuid(task));
             Optional<RecordSpan> span = collection
                     .flatMap(CollectionEntry::ownership)
                     .flatMap(owned -> RecordSpan.within(collection.get(), owned.key(), range));
             if (span.isEmpty()) {
                 return;
             }
-            try (OrphanScan scan = new OrphanScan(views, collection.get(), span.get())) {
+            try (OrphanScan scan = new OrphanScan(snapshots, collection.get(), span.get())) {
                 Optional<OrphanDeleter.Purge> purge = Optional.of(new OrphanDeleter.Purge(time, Optional.of(scan)));
                 while (true) {
                     long began = clock.nanos();
                     List<RecordId> ids;
-                    try (View view = views.open()) {
-                        ids = isAbandoned(view, task) ? scan.peek(batchSize(view.totals(collection.get()))) : List.of();
+                    try (Snapshot snapshot = snapshots.open()) {
+                        ids = isAbandoned(snapshot, task)
+                                ? scan.peek(batchSize(snapshot.totals(collection.get())))
+                                : List.of();
                     }
                     if (ids.isEmpty()) {
                         break;
@@ -315,10 +317,10 @@ public final class RangeDeleter {
             return Optional.empty();
         }
         long start;
-        try (View now = views.open()) {
+        try (Snapshot now = snapshots.open()) {
             start = now.historyStart();
         }
-        try (View oldest = views.at(start).orElse(null)) {
+        try (Snapshot oldest = snapshots.at(start).orElse(null)) {
             return Optional.of(start).filter(_ -> oldest != null && isAbandoned(oldest, task));
         } catch (CommandException e) {
             if (e.code() != ErrorCode.EXCEEDED_MEMORY_LIMIT) {
@@ -329,9 +331,9 @@ public final class RangeDeleter {
     }
 
     /** Whether nothing can write to a task's range. No migration brings it back before the task has finished. */
-    private static boolean isAbandoned(View view, BsonDocument task) {
-        return isMeant(view, task)
-                && view.catalog()
+    private static boolean isAbandoned(Snapshot snapshot, BsonDocument task) {
+        return isMeant(snapshot, task)
+                && snapshot.catalog()
                         .find(MoveRows.uuid(task))
                         .flatMap(CollectionEntry::ownership)
                         .filter(ownership -> !ownership.owned().overlaps(MoveRows.range(task)))
@@ -357,20 +359,21 @@ public final class RangeDeleter {
      * Whether the row is stored and no documents come into its range: those are unowned too, until the move that brings them is
      * decided.
      */
-    private static boolean isMeant(View view, BsonDocument row) {
-        return StoredRows.get(view, MoveRows.RANGE_DELETIONS, row.get("_id")).isPresent()
-                && StoredRows.all(view, MoveRows.RECEIPTS).stream()
+    private static boolean isMeant(Snapshot snapshot, BsonDocument row) {
+        return StoredRows.get(snapshot, MoveRows.RANGE_DELETIONS, row.get("_id"))
+                        .isPresent()
+                && StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
                         .noneMatch(receipt -> MoveRows.uuid(receipt).equals(MoveRows.uuid(row))
                                 && MoveRows.range(receipt).overlaps(MoveRows.range(row)));
     }
 
     /** The next documents to delete, and where to go on; no place to go on from when the range is done. */
     private Batch batch(BsonDocument row, Optional<byte[]> after) {
-        try (View view = views.open()) {
-            if (!isMeant(view, row)) {
+        try (Snapshot snapshot = snapshots.open()) {
+            if (!isMeant(snapshot, row)) {
                 return Batch.OVER;
             }
-            Optional<CollectionEntry> entry = view.catalog().find(MoveRows.uuid(row));
+            Optional<CollectionEntry> entry = snapshot.catalog().find(MoveRows.uuid(row));
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
 
             if (ownership.isEmpty()) {
@@ -384,11 +387,11 @@ public final class RangeDeleter {
             boolean allOrphans = ShardKeyIndex.choose(entry.get(), key).isPresent()
                     && !ownership.get().owned().overlaps(range);
             Operation looking = operation();
-            int most = batchSize(view.totals(entry.get()));
-            try (RecordCursor records = view.stored(entry.get()).scanCandidates(key, range, after)) {
+            int most = batchSize(snapshot.totals(entry.get()));
+            try (RecordCursor records = snapshot.stored(entry.get()).scanCandidates(key, range, after)) {
                 for (int seen = 1; records.next(); seen++) {
                     looking.checkAlive();
-                    if (allOrphans || isOrphan(view, entry.get(), range, records.id())) {
+                    if (allOrphans || isOrphan(snapshot, entry.get(), range, records.id())) {
                         ids.add(records.id());
                         entries.add(records.position());
                     }
@@ -401,8 +404,8 @@ public final class RangeDeleter {
         }
     }
 
-    private static boolean isOrphan(View view, CollectionEntry entry, KeyRange range, RecordId id) {
-        return view.document(entry, id)
+    private static boolean isOrphan(Snapshot snapshot, CollectionEntry entry, KeyRange range, RecordId id) {
+        return snapshot.document(entry, id)
                 .filter(document -> OrphanDeleter.isOrphan(entry, range, document))
                 .isPresent();
     }
@@ -412,19 +415,19 @@ public final class RangeDeleter {
      * range would revive them. They are not deleted, because after a forced rejoin they can be the only copies.
      */
     public void checkNoUntrackedOrphans(UUID collection, KeyRange range) {
-        try (View view = views.open()) {
-            Optional<CollectionEntry> entry = view.catalog().find(collection);
+        try (Snapshot snapshot = snapshots.open()) {
+            Optional<CollectionEntry> entry = snapshot.catalog().find(collection);
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
-            if (ownership.isEmpty() || trackedRanges(view, collection).anyMatch(range::overlaps)) {
+            if (ownership.isEmpty() || trackedRanges(snapshot, collection).anyMatch(range::overlaps)) {
                 return;
             }
             Operation scan = operation();
             boolean clean = true;
             try (RecordCursor records =
-                    view.stored(entry.get()).scanCandidates(ownership.get().key(), range, Optional.empty())) {
+                    snapshot.stored(entry.get()).scanCandidates(ownership.get().key(), range, Optional.empty())) {
                 while (clean && records.next()) {
                     scan.checkAlive();
-                    clean = !isOrphan(view, entry.get(), range, records.id());
+                    clean = !isOrphan(snapshot, entry.get(), range, records.id());
                 }
             }
             if (!clean) {
@@ -440,9 +443,9 @@ public final class RangeDeleter {
     }
 
     /** Returns the ranges whose orphans an incoming migration or a range deletion accounts for. */
-    public static Stream<KeyRange> trackedRanges(View view, UUID collection) {
+    public static Stream<KeyRange> trackedRanges(Snapshot snapshot, UUID collection) {
         return Stream.of(MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS)
-                .flatMap(tasks -> StoredRows.all(view, tasks).stream())
+                .flatMap(tasks -> StoredRows.all(snapshot, tasks).stream())
                 .filter(row -> MoveRows.uuid(row).equals(collection))
                 .map(MoveRows::range);
     }

@@ -6,7 +6,7 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.util.List;
@@ -34,15 +34,15 @@ final class ReshardSwap {
     }
 
     /** What is to be done for a placement that was just learnt, if a resharding made it and it is not done yet. */
-    static Optional<ReshardSwap> of(View view, RoutingTable table, ShardId shard) {
-        boolean isRight = view.find(table.namespace())
+    static Optional<ReshardSwap> of(Snapshot snapshot, RoutingTable table, ShardId shard) {
+        boolean isRight = snapshot.find(table.namespace())
                 .filter(entry -> entry.uuid().equals(table.head().uuid()))
                 .isPresent();
         if (isRight) {
             return Optional.empty();
         }
         for (Namespace rows : List.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS)) {
-            for (BsonDocument row : StoredRows.all(view, rows)) {
+            for (BsonDocument row : StoredRows.all(snapshot, rows)) {
                 ReshardPlan plan = ReshardRows.plan(row);
                 if (plan.newUuid().equals(table.head().uuid())) {
                     return Optional.of(new ReshardSwap(plan, table, shard));
@@ -61,20 +61,20 @@ final class ReshardSwap {
     }
 
     /** Whether nothing of the collection will be here. */
-    boolean onlyGives(View view) {
-        return view.find(plan.hidden()).isEmpty();
+    boolean onlyGives(Snapshot snapshot) {
+        return snapshot.find(plan.hidden()).isEmpty();
     }
 
     /** @param evaluation of a write of {@link #collections} */
     void take(AtomicWrite.Evaluation evaluation) {
         Namespace namespace = plan.namespace();
-        Optional<CollectionEntry> now = evaluation.view().find(namespace);
+        Optional<CollectionEntry> now = evaluation.snapshot().find(namespace);
         if (now.filter(entry -> entry.uuid().equals(plan.newUuid())).isPresent()) {
             return;
         }
         BsonDocument id = plan.toBson();
         Optional<CollectionEntry> copy = evaluation
-                .view()
+                .snapshot()
                 .find(plan.hidden())
                 .filter(entry -> entry.uuid().equals(plan.newUuid()));
         if (copy.isEmpty()
@@ -107,7 +107,7 @@ final class ReshardSwap {
                             .withRetainedKey(revert.map(ReshardPlan::key)));
             revert.ifPresent(back -> evaluation.put(
                     ReshardRows.DONORS,
-                    ReshardRows.donor(back, evaluation.view().time())));
+                    ReshardRows.donor(back, evaluation.snapshot().time())));
         }
         boolean unusedGave = evaluation.delete(ReshardRows.DONORS, id.get("_id"));
         boolean unusedTook = evaluation.delete(ReshardRows.RECIPIENTS, id.get("_id"));

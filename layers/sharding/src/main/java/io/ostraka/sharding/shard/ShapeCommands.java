@@ -20,7 +20,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.command.index.IndexSpecs;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replicaset.FormatVersion;
 import io.ostraka.replication.Leadership;
@@ -76,7 +76,7 @@ public final class ShapeCommands {
     private record Build(
             Operation operation, CompletableFuture<IndexWriter.Created> result, CompletableFuture<Void> forgotten) {}
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final IndexWriter indexWriter;
     private final FormatVersion format;
     private final Operations operations;
@@ -84,9 +84,9 @@ public final class ShapeCommands {
     private final Map<BuildKey, Build> builds = new ConcurrentHashMap<>();
 
     public ShapeCommands(
-            Views views, IndexWriter indexWriter, FormatVersion format, Operations operations, Clock clock) {
+            Snapshots snapshots, IndexWriter indexWriter, FormatVersion format, Operations operations, Clock clock) {
         this.operations = operations;
-        this.views = views;
+        this.snapshots = snapshots;
         this.indexWriter = indexWriter;
         this.format = format;
         this.clock = clock;
@@ -107,7 +107,8 @@ public final class ShapeCommands {
     }
 
     private CollectionEntry entry(Namespace namespace, UUID uuid) {
-        return views.catalog()
+        return snapshots
+                .catalog()
                 .find(namespace)
                 .filter(found -> found.uuid().equals(uuid))
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' does not exist on this shard", namespace));
@@ -178,7 +179,7 @@ public final class ShapeCommands {
         try {
             CollectionEntry entry = entry(request.namespace(), request.uuid());
             List<IndexDefinition> definitions =
-                    IndexSpecs.resolve(views.catalog(), format.current(), entry.namespace(), request.indexes());
+                    IndexSpecs.resolve(snapshots.catalog(), format.current(), entry.namespace(), request.indexes());
             build.result().complete(indexWriter.create(request.namespace(), definitions, build.operation()));
         } catch (RuntimeException failed) {
             // The coordinator would retry after Interrupted.

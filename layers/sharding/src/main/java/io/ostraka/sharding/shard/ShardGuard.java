@@ -23,8 +23,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -51,7 +51,7 @@ import org.bson.BsonTimestamp;
 public final class ShardGuard implements PlacementGuard {
     /** What the guard works with, known only after the member is open. */
     public record Parts(
-            Views views,
+            Snapshots snapshots,
             PlacementRefresher refresher,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
@@ -171,12 +171,13 @@ public final class ShardGuard implements PlacementGuard {
         Optional<RawDocument> database = operation.options().databaseVersion();
         if (database.isPresent()) {
             checkDatabase(operation, namespace.database(), database.get().toBson());
-            if (version.isPresent() && parts().views().catalog().find(namespace).isEmpty()) {
+            if (version.isPresent()
+                    && parts().snapshots().catalog().find(namespace).isEmpty()) {
                 var _ = confirmAbsent(
                         operation,
                         namespace.database(),
                         Optional.of(namespace.collection()),
-                        parts().views().time());
+                        parts().snapshots().time());
             }
         }
     }
@@ -258,8 +259,8 @@ public final class ShardGuard implements PlacementGuard {
 
     /** The copy has the options and indexes of when it was begun. */
     private void refuseWhileResharded(Namespace namespace) {
-        try (View view = parts().views().open()) {
-            boolean is = StoredRows.all(view, ReshardRows.DONORS).stream()
+        try (Snapshot snapshot = parts().snapshots().open()) {
+            boolean is = StoredRows.all(snapshot, ReshardRows.DONORS).stream()
                     .anyMatch(row -> MoveRows.namespace(row).equals(namespace));
             if (is) {
                 throw RESHARD_COLLECTION_IN_PROGRESS.because(
@@ -297,7 +298,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** Between a rename's commit and its arrival on this shard, the new name would read as an empty collection. */
     private boolean isStoredUnderAnotherName(Namespace namespace) {
-        var catalog = parts().views().catalog();
+        var catalog = parts().snapshots().catalog();
         return catalog.find(namespace).isEmpty()
                 && parts().refresher()
                         .known(namespace)
@@ -322,12 +323,12 @@ public final class ShardGuard implements PlacementGuard {
         String namespace = collection.map(each -> name + "." + each).orElse(name);
         KnownDatabase database = databases.get(name);
         // Departures only accumulate, so this view has all those of the caller's snapshot.
-        try (View view = parts().views().open()) {
+        try (Snapshot snapshot = parts().snapshots().open()) {
             if (database == null
                     || !database.version().equals(received.get())
                     || database.tracks(collection)
-                    || !database.isCurrent(name, view)
-                    || !database.isCurrent(namespace, view)) {
+                    || !database.isCurrent(name, snapshot)
+                    || !database.isCurrent(namespace, snapshot)) {
                 database = refreshDatabase(operation, name, received.get());
             }
             if (database.tracks(collection)) {
@@ -338,7 +339,7 @@ public final class ShardGuard implements PlacementGuard {
             }
             // An untracked collection comes from another shard with its database, or by returning.
             boolean mayHaveArrived =
-                    database.hasMoved() || (collection.isPresent() && Departures.latest(view, namespace) > 0);
+                    database.hasMoved() || (collection.isPresent() && Departures.latest(snapshot, namespace) > 0);
             if (parts().isPrimary().getAsBoolean()
                     || Long.compareUnsigned(snapshotTime, database.configTime()) >= 0
                     || !mayHaveArrived) {
@@ -371,7 +372,7 @@ public final class ShardGuard implements PlacementGuard {
     private void catchUp(Operation operation, String namespace, long time) {
         parts().requestNoop().accept(operation);
         operation.await(
-                parts().views().progress().reaches(time),
+                parts().snapshots().progress().reaches(time),
                 CATCH_UP_NANOS,
                 () -> ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
                         "Cannot read %s: this secondary may not have replicated its move to this shard yet",
@@ -413,10 +414,10 @@ public final class ShardGuard implements PlacementGuard {
 
     /** This shard's version, once no range of the collection is between two owners. */
     private PlacementVersion awaitDecided(Operation operation, Namespace namespace) {
-        CatalogWatch watch = parts().views().watch(operation, () -> waits(operation, namespace));
+        CatalogWatch watch = parts().snapshots().watch(operation, () -> waits(operation, namespace));
         while (true) {
             watch.note();
-            Optional<CollectionEntry> entry = parts().views().catalog().find(namespace);
+            Optional<CollectionEntry> entry = parts().snapshots().catalog().find(namespace);
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
             if (ownership.isEmpty()) {
                 return entry.isPresent() ? PlacementVersion.UNTRACKED : elsewhere(namespace);
@@ -472,9 +473,9 @@ public final class ShardGuard implements PlacementGuard {
         long before = forgotten();
         long term;
         long departures;
-        try (View view = parts().views().open()) {
-            term = view.position().term();
-            departures = Departures.latest(view);
+        try (Snapshot snapshot = parts().snapshots().open()) {
+            term = snapshot.position().term();
+            departures = Departures.latest(snapshot);
         }
         BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
         BsonDocument row = reply.getDocument("database", new BsonDocument());

@@ -16,8 +16,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.layout.ShardKeyIndex;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.consistency.LocalCollection;
@@ -49,15 +49,15 @@ import org.bson.BsonTimestamp;
  */
 public final class ShardStateCommands {
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final ReplicaSet set;
     private final RangeDeleter deleter;
     private final Supplier<Optional<ShardIdentity>> identity;
 
     /** @param identity of this shard, once it has joined a cluster */
     public ShardStateCommands(
-            Views views, ReplicaSet set, RangeDeleter deleter, Supplier<Optional<ShardIdentity>> identity) {
-        this.views = views;
+            Snapshots snapshots, ReplicaSet set, RangeDeleter deleter, Supplier<Optional<ShardIdentity>> identity) {
+        this.snapshots = snapshots;
         this.set = set;
         this.deleter = deleter;
         this.identity = identity;
@@ -74,20 +74,20 @@ public final class ShardStateCommands {
 
     private BsonDocument local(String database) {
         List<LocalCollection> collections = new ArrayList<>();
-        try (View view = views.open()) {
-            Set<UUID> cleaning = StoredRows.all(view, MoveRows.RANGE_DELETIONS).stream()
+        try (Snapshot snapshot = snapshots.open()) {
+            Set<UUID> cleaning = StoredRows.all(snapshot, MoveRows.RANGE_DELETIONS).stream()
                     .map(MoveRows::uuid)
                     .collect(Collectors.toSet());
-            for (CollectionEntry entry : view.catalog().ofDatabase(database)) {
+            for (CollectionEntry entry : snapshot.catalog().ofDatabase(database)) {
                 if (!entry.isView() && !ReshardPlan.isCopy(entry.namespace())) {
-                    collections.add(local(view, entry, cleaning));
+                    collections.add(local(snapshot, entry, cleaning));
                 }
             }
         }
         return LocalCollection.toReply(collections);
     }
 
-    private LocalCollection local(View view, CollectionEntry entry, Set<UUID> cleaning) {
+    private LocalCollection local(Snapshot snapshot, CollectionEntry entry, Set<UUID> cleaning) {
         boolean keyIndex = entry.ownership()
                 .map(owned -> ShardKeyIndex.choose(entry, owned.key()).isPresent())
                 .orElse(true);
@@ -95,7 +95,7 @@ public final class ShardStateCommands {
                 identity.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG),
                 entry.namespace(),
                 entry.uuid(),
-                view.totals(entry).owned(),
+                snapshot.totals(entry).owned(),
                 entry.options(),
                 entry.indexes().stream()
                         .filter(IndexEntry::isReady)
@@ -131,14 +131,14 @@ public final class ShardStateCommands {
             return reply;
         }
         BsonDocument versions = new BsonDocument();
-        try (View view = views.open()) {
-            for (CollectionEntry entry : view.catalog().all()) {
+        try (Snapshot snapshot = snapshots.open()) {
+            for (CollectionEntry entry : snapshot.catalog().all()) {
                 entry.ownership()
                         .filter(owned -> !owned.isPrepared())
                         .ifPresent(owned -> versions.put(entry.namespace().toString(), version(owned)));
             }
             if (operation.client().ofCluster()) {
-                reply.append("ownedRanges", ownedRanges(view));
+                reply.append("ownedRanges", ownedRanges(snapshot));
             }
         }
         return reply.append("configServer", new BsonString(mine.get().configConnectionString()))
@@ -149,9 +149,9 @@ public final class ShardStateCommands {
     }
 
     /** Maps each tracked collection's UUID to the checksum of its owned ranges, or to null while they are changing. */
-    public static BsonDocument ownedRanges(View view) {
+    public static BsonDocument ownedRanges(Snapshot snapshot) {
         BsonDocument checksums = new BsonDocument();
-        for (CollectionEntry entry : view.catalog().all()) {
+        for (CollectionEntry entry : snapshot.catalog().all()) {
             entry.ownership()
                     .ifPresent(owned -> checksums.put(
                             entry.uuid().toString(),
@@ -159,7 +159,7 @@ public final class ShardStateCommands {
                                     ? new BsonInt64(owned.owned().checksum())
                                     : BsonNull.VALUE));
         }
-        StoredRows.all(view, MoveRows.RECEIPTS).stream()
+        StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
                 .filter(row -> MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED)
                 .forEach(row -> checksums.put(MoveRows.uuid(row).toString(), BsonNull.VALUE));
         return checksums;

@@ -11,8 +11,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.SplitPointsRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
@@ -35,19 +35,19 @@ public final class SplitCommand {
     private SplitCommand() {}
 
     /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
-    public static Command<?> sizes(Views views) {
+    public static Command<?> sizes(Snapshots snapshots) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
                     List<Long> bytes = new ArrayList<>();
-                    try (View view = views.open()) {
-                        CollectionEntry entry = view.catalog().get(request.namespace());
-                        ShardKey key = key(views, request.namespace());
+                    try (Snapshot snapshot = snapshots.open()) {
+                        CollectionEntry entry = snapshot.catalog().get(request.namespace());
+                        ShardKey key = key(snapshots, request.namespace());
                         List<KeyRange> ranges = request.ranges().stream()
                                 .map(range -> new KeyRange(
                                         key.bounds().encode(range.getDocument("min")),
                                         key.bounds().encode(range.getDocument("max"))))
                                 .toList();
-                        for (long size : SplitPoints.sizes(view, entry, key, ranges, operation)) {
+                        for (long size : SplitPoints.sizes(snapshot, entry, key, ranges, operation)) {
                             bytes.add(size);
                         }
                     }
@@ -55,8 +55,9 @@ public final class SplitCommand {
                 });
     }
 
-    private static ShardKey key(Views views, Namespace namespace) {
-        return views.catalog()
+    private static ShardKey key(Snapshots snapshots, Namespace namespace) {
+        return snapshots
+                .catalog()
                 .find(namespace)
                 .flatMap(CollectionEntry::ownership)
                 .map(Ownership::key)
@@ -64,17 +65,17 @@ public final class SplitCommand {
                         "'%s' is not sharded according to this shard's metadata", namespace));
     }
 
-    public static Command<?> of(Splitter splitter, Views views) {
+    public static Command<?> of(Splitter splitter, Snapshots snapshots) {
         return CommandSpec.internal(SplitPointsRequest.NAME, CommandRequirements.Kind.READ, SplitPointsRequest::parse)
                 .handle((request, operation) -> {
-                    ShardKey key = key(views, request.namespace());
+                    ShardKey key = key(snapshots, request.namespace());
                     KeyRange range = new KeyRange(
                             key.bounds().encode(request.min()), key.bounds().encode(request.max()));
                     List<BsonDocument> points = new ArrayList<>();
                     if (request.bytes() > 0) {
-                        try (View view = views.open()) {
-                            CollectionEntry entry = view.catalog().get(request.namespace());
-                            points.addAll(part(view, entry, key, range, request, operation));
+                        try (Snapshot snapshot = snapshots.open()) {
+                            CollectionEntry entry = snapshot.catalog().get(request.namespace());
+                            points.addAll(part(snapshot, entry, key, range, request, operation));
                         }
                         return new SplitPointsReply(points).toBson();
                     }
@@ -84,19 +85,19 @@ public final class SplitCommand {
     }
 
     private static List<BsonDocument> part(
-            View view,
+            Snapshot snapshot,
             CollectionEntry entry,
             ShardKey key,
             KeyRange range,
             SplitPointsRequest request,
             Operation operation) {
-        long all = SplitPoints.every(view, entry, key, range, Long.MAX_VALUE, operation)
+        long all = SplitPoints.every(snapshot, entry, key, range, Long.MAX_VALUE, operation)
                 .bytes();
         if (all <= request.bytes()) {
             return List.of();
         }
         long below = request.fromTop() ? all - request.bytes() : request.bytes();
-        return SplitPoints.every(view, entry, key, range, below, operation).points().stream()
+        return SplitPoints.every(snapshot, entry, key, range, below, operation).points().stream()
                 .limit(1)
                 .toList();
     }

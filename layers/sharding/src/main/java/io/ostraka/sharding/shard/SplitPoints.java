@@ -10,7 +10,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.layout.StoredCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.balancer.SplitPointFinder;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import java.util.ArrayList;
@@ -57,8 +57,13 @@ record SplitPoints(
      * @param operation asked at each entry: a walk may be long
      */
     static SplitPoints every(
-            View view, CollectionEntry entry, ShardKey key, KeyRange range, long partBytes, Operation operation) {
-        return scan(view, entry, key, range, partBytes, Long.MAX_VALUE, operation::checkAlive);
+            Snapshot snapshot,
+            CollectionEntry entry,
+            ShardKey key,
+            KeyRange range,
+            long partBytes,
+            Operation operation) {
+        return scan(snapshot, entry, key, range, partBytes, Long.MAX_VALUE, operation::checkAlive);
     }
 
     /**
@@ -66,35 +71,36 @@ record SplitPoints(
      * neither read nor counted.
      */
     static SplitPoints ofChunk(
-            View view, CollectionEntry entry, ShardKey key, KeyRange range, long chunkBytes, Runnable onEntry) {
-        return scan(view, entry, key, range, chunkBytes / 2, chunkBytes, onEntry);
+            Snapshot snapshot, CollectionEntry entry, ShardKey key, KeyRange range, long chunkBytes, Runnable onEntry) {
+        return scan(snapshot, entry, key, range, chunkBytes / 2, chunkBytes, onEntry);
     }
 
     private static SplitPoints scan(
-            View view,
+            Snapshot snapshot,
             CollectionEntry entry,
             ShardKey key,
             KeyRange range,
             long partBytes,
             long maxKeyBytes,
             Runnable onEntry) {
-        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
-        long documents = view.totals(entry).documents();
+        Optional<ShardKeyIndex> index = snapshot.stored(entry).byShardKey(key);
+        long documents = snapshot.totals(entry).documents();
         if (index.isEmpty() || documents == 0) {
             return NONE;
         }
-        long mean = Math.max(1, view.totals(entry).bytes() / documents);
-        Scan scan = new Scan(view.stored(entry), index.get(), key, Math.max(1, partBytes / mean), onEntry);
+        long mean = Math.max(1, snapshot.totals(entry).bytes() / documents);
+        Scan scan = new Scan(snapshot.stored(entry), index.get(), key, Math.max(1, partBytes / mean), onEntry);
         scan.run(range, maxKeyBytes / mean);
         return new SplitPoints(
                 scan.points(), scan.entries, scan.entries * mean, scan.lastKey(), scan.isFull(), scan.jumboKeys);
     }
 
     /** Estimates the bytes in each range from its index entries and the mean document size. Only an empty range has 0. */
-    static long[] sizes(View view, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
+    static long[] sizes(
+            Snapshot snapshot, CollectionEntry entry, ShardKey key, List<KeyRange> ranges, Operation operation) {
         long[] bytes = new long[ranges.size()];
-        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
-        var totals = view.totals(entry);
+        Optional<ShardKeyIndex> index = snapshot.stored(entry).byShardKey(key);
+        var totals = snapshot.totals(entry);
         if (index.isEmpty() || totals.documents() == 0) {
             return bytes;
         }
@@ -118,19 +124,19 @@ record SplitPoints(
 
     /** The key in the middle of a range, by count; none if the range holds fewer than two keys. */
     static Optional<BsonDocument> median(
-            View view, CollectionEntry entry, ShardKey key, KeyRange range, Operation operation) {
-        SplitPoints all = every(view, entry, key, range, Long.MAX_VALUE, operation);
-        Optional<ShardKeyIndex> index = view.stored(entry).byShardKey(key);
+            Snapshot snapshot, CollectionEntry entry, ShardKey key, KeyRange range, Operation operation) {
+        SplitPoints all = every(snapshot, entry, key, range, Long.MAX_VALUE, operation);
+        Optional<ShardKeyIndex> index = snapshot.stored(entry).byShardKey(key);
         if (index.isEmpty() || all.entries < 2) {
             return Optional.empty();
         }
-        Scan scan = new Scan(view.stored(entry), index.get(), key, all.entries / 2, operation::checkAlive);
+        Scan scan = new Scan(snapshot.stored(entry), index.get(), key, all.entries / 2, operation::checkAlive);
         scan.run(range, Long.MAX_VALUE);
         if (!scan.points().isEmpty()) {
             return Optional.of(scan.points().getFirst());
         }
         // All keys from the middle on are equal, so split at that key if a lower one exists.
-        return every(view, entry, key, range, 1, operation).points.isEmpty() ? Optional.empty() : all.last;
+        return every(snapshot, entry, key, range, 1, operation).points.isEmpty() ? Optional.empty() : all.last;
     }
 
     /** Counts index entries and passes them to a {@link SplitPointFinder}. */

@@ -20,8 +20,8 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
@@ -138,7 +138,7 @@ public final class Splitter {
         }
     }
 
-    private final Views views;
+    private final Snapshots snapshots;
 
     private final BackgroundScheduler background;
     private final PlacementRefresher refresher;
@@ -179,7 +179,7 @@ public final class Splitter {
     private final Set<ChunkId> queue = new LinkedHashSet<>();
 
     public Splitter(
-            Views views,
+            Snapshots snapshots,
             BackgroundScheduler background,
             PlacementRefresher refresher,
             ConfigLink config,
@@ -188,7 +188,7 @@ public final class Splitter {
             Limits limits,
             TaskScope term) {
         task = term.task("splitter").interruptible().backoffUpTo(Duration.ofSeconds(15));
-        this.views = views;
+        this.snapshots = snapshots;
 
         this.background = background;
         this.refresher = refresher;
@@ -199,7 +199,7 @@ public final class Splitter {
     }
 
     public void start() {
-        views.catalog().all(CollectionTrait.TRACKED).forEach(entry -> inherited.add(entry.namespace()));
+        snapshots.catalog().all(CollectionTrait.TRACKED).forEach(entry -> inherited.add(entry.namespace()));
         task.start(Trigger.after(Duration.ofMillis(limits.lookMillis)), _ -> step());
     }
 
@@ -291,7 +291,7 @@ public final class Splitter {
         if (shard.isEmpty()) {
             return;
         }
-        Catalog catalog = views.catalog();
+        Catalog catalog = snapshots.catalog();
         Stream.concat(catalog.notIn(seenCatalog).stream(), seenCatalog.notIn(catalog).stream())
                 .filter(entry -> entry.ownership().isPresent())
                 .forEach(entry -> changed.add(entry.namespace()));
@@ -331,7 +331,8 @@ public final class Splitter {
 
     /** False once a chunk has been merged, migrated or dropped. */
     private boolean isOwned(ChunkId id, ShardId shard) {
-        return views.catalog()
+        return snapshots
+                .catalog()
                 .find(id.namespace)
                 .flatMap(_ -> refresher.known(id.namespace))
                 .flatMap(KnownPlacement::table)
@@ -383,10 +384,10 @@ public final class Splitter {
     /** Estimates without a scan. If it is wrong, the split waits until writes make the next check due. */
     private boolean seemsToFit(KnownPlacement known, Chunk chunk) {
         RoutingTable table = known.table().orElseThrow();
-        try (View view = views.open()) {
-            return view.find(table.namespace())
-                    .filter(entry -> view.totals(entry).documents() >= MIN_ESTIMATED_DOCUMENTS)
-                    .flatMap(entry -> view.stored(entry).byShardKey(table.key()))
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.find(table.namespace())
+                    .filter(entry -> snapshot.totals(entry).documents() >= MIN_ESTIMATED_DOCUMENTS)
+                    .flatMap(entry -> snapshot.stored(entry).byShardKey(table.key()))
                     .filter(index -> index.estimateBytes(chunk.range()).orElse(Long.MAX_VALUE) < known.chunkBytes())
                     .isPresent();
         }
@@ -408,10 +409,10 @@ public final class Splitter {
             return false;
         }
         ShardKey key = known.table().orElseThrow().key();
-        try (View view = views.open()) {
-            return view.find(id.namespace)
-                    .filter(entry -> view.totals(entry).bytes() >= known.chunkBytes())
-                    .flatMap(entry -> view.stored(entry).byShardKey(key))
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.find(id.namespace)
+                    .filter(entry -> snapshot.totals(entry).bytes() >= known.chunkBytes())
+                    .flatMap(entry -> snapshot.stored(entry).byShardKey(key))
                     .filter(index -> index.hasOneKey(chunk.range()))
                     .isPresent();
         }
@@ -474,16 +475,16 @@ public final class Splitter {
     /** Splits a chunk that is too large. Returns its previous size, or an upper bound below {@code chunkBytes}. */
     private long split(RoutingTable table, Chunk chunk, long chunkBytes, boolean rising) {
         SplitPoints found;
-        try (View view = views.open()) {
-            Optional<CollectionEntry> entry = view.find(table.namespace());
+        try (Snapshot snapshot = snapshots.open()) {
+            Optional<CollectionEntry> entry = snapshot.find(table.namespace());
             if (entry.isEmpty()) {
                 return 0;
             }
-            long all = view.totals(entry.get()).bytes();
+            long all = snapshot.totals(entry.get()).bytes();
             if (all < chunkBytes) {
                 return all;
             }
-            found = SplitPoints.ofChunk(view, entry.get(), table.key(), chunk.range(), chunkBytes, new ScanPacer());
+            found = SplitPoints.ofChunk(snapshot, entry.get(), table.key(), chunk.range(), chunkBytes, new ScanPacer());
         }
         if (found.bytes() < chunkBytes) {
             return found.bytes();
@@ -581,8 +582,9 @@ public final class Splitter {
 
     /** The range of a chunk as users name it, and where it can be split: {@code _shardsvrSplitPoints}. */
     Optional<BsonDocument> median(Namespace namespace, ShardKey key, KeyRange range, Operation operation) {
-        try (View view = views.open()) {
-            return view.find(namespace).flatMap(entry -> SplitPoints.median(view, entry, key, range, operation));
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.find(namespace)
+                    .flatMap(entry -> SplitPoints.median(snapshot, entry, key, range, operation));
         }
     }
 }

@@ -5,7 +5,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -17,11 +17,11 @@ public final class StoredRows {
     private StoredRows() {}
 
     /** All documents of a collection; none where it does not exist. */
-    public static List<BsonDocument> all(View view, Namespace namespace) {
+    public static List<BsonDocument> all(Snapshot snapshot, Namespace namespace) {
         List<BsonDocument> documents = new ArrayList<>();
-        Optional<CollectionEntry> entry = view.find(namespace);
+        Optional<CollectionEntry> entry = snapshot.find(namespace);
         if (entry.isPresent()) {
-            try (RecordCursor rows = view.stored(entry.get()).scan()) {
+            try (RecordCursor rows = snapshot.stored(entry.get()).scan()) {
                 while (rows.next()) {
                     documents.add(rows.document().toBson());
                 }
@@ -31,9 +31,9 @@ public final class StoredRows {
     }
 
     /** The document of an {@code _id}. */
-    public static Optional<BsonDocument> get(View view, Namespace namespace, BsonValue id) {
-        return view.find(namespace)
-                .flatMap(entry -> Lookup.byId(view, entry, KeyString.of(id)))
+    public static Optional<BsonDocument> get(Snapshot snapshot, Namespace namespace, BsonValue id) {
+        return snapshot.find(namespace)
+                .flatMap(entry -> Lookup.byId(snapshot, entry, KeyString.of(id)))
                 .map(found -> found.document().toBson());
     }
 }

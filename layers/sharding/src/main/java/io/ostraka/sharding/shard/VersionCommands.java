@@ -16,7 +16,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.ShardKeyIndex;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.protocol.DdlReplies.HashVersionReply;
 import io.ostraka.sharding.protocol.IndexRequests.HashVersionRequest;
 import java.util.List;
@@ -48,15 +48,15 @@ public final class VersionCommands {
     /** Chunks shown at the most: they must fit one reply. */
     private static final int CHUNKS_SHOWN = 10_000;
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final ConfigLink config;
     private final ShardGuard guard;
     private final Supplier<Optional<ShardIdentity>> identity;
 
     /** @param identity of this shard, once it has joined a cluster */
     public VersionCommands(
-            Views views, ConfigLink config, ShardGuard guard, Supplier<Optional<ShardIdentity>> identity) {
-        this.views = views;
+            Snapshots snapshots, ConfigLink config, ShardGuard guard, Supplier<Optional<ShardIdentity>> identity) {
+        this.snapshots = snapshots;
         this.config = config;
         this.guard = guard;
         this.identity = identity;
@@ -72,7 +72,7 @@ public final class VersionCommands {
     }
 
     private Optional<CollectionEntry> collection(Fields fields) {
-        return views.catalog().find(Namespace.parse(fields.ownString()));
+        return snapshots.catalog().find(Namespace.parse(fields.ownString()));
     }
 
     private BsonDocument ofCollection(Fields fields, Operation operation) {
@@ -173,7 +173,8 @@ public final class VersionCommands {
     }
 
     private BsonDocument hashVersion(HashVersionRequest request, Operation operation) {
-        return new HashVersionReply(views.catalog().find(request.namespace()).flatMap(CollectionEntry::hashVersion))
+        return new HashVersionReply(
+                        snapshots.catalog().find(request.namespace()).flatMap(CollectionEntry::hashVersion))
                 .toBson();
     }
 }

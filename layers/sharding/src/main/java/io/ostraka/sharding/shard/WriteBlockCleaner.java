@@ -7,7 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.sharding.protocol.Replies.IsChangingReply;
 import java.time.Duration;
@@ -33,7 +33,7 @@ public final class WriteBlockCleaner {
     private static final long TIMEOUT_MILLIS = 30_000;
     private static final Logger LOG = LoggerFactory.getLogger(WriteBlockCleaner.class);
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final ConfigLink config;
     private final PlacementRefresher refresher;
     private final CollectionPreparation preparation;
@@ -42,15 +42,15 @@ public final class WriteBlockCleaner {
     private Set<UUID> seen = Set.of();
 
     public WriteBlockCleaner(
-            Views views, ConfigLink config, PlacementRefresher refresher, CollectionPreparation preparation) {
-        this.views = views;
+            Snapshots snapshots, ConfigLink config, PlacementRefresher refresher, CollectionPreparation preparation) {
+        this.snapshots = snapshots;
         this.config = config;
         this.refresher = refresher;
         this.preparation = preparation;
     }
 
     public void check(Operation task) {
-        List<CollectionEntry> blocked = views.catalog().all(CollectionTrait.PREPARED);
+        List<CollectionEntry> blocked = snapshots.catalog().all(CollectionTrait.PREPARED);
         Set<UUID> before = seen;
         seen = blocked.stream().map(CollectionEntry::uuid).collect(Collectors.toSet());
         for (CollectionEntry entry : blocked) {

@@ -21,7 +21,7 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.command.transaction.TransactionCommands;
 import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.transaction.TransactionEnds;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.client.ClusterClient;
@@ -47,7 +47,7 @@ public final class TransactionService {
 
     /** The dependencies. The term has already ended unless this member is primary. */
     public record Parts(
-            Views views,
+            Snapshots snapshots,
             TransactionEnds participant,
             CommitDecisions decisions,
             ClusterClient client,
@@ -82,7 +82,7 @@ public final class TransactionService {
     private void recover() {
         attempt("refresh", shards::refreshAfterFailure);
         Set<TransactionId> prepared = new HashSet<>();
-        for (PreparedTransaction transaction : parts.views().prepared()) {
+        for (PreparedTransaction transaction : parts.snapshots().prepared()) {
             TransactionId id = transaction.id();
             prepared.add(id);
             if (previouslyPrepared.contains(id)) {

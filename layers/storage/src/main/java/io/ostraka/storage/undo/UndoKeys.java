@@ -3,8 +3,8 @@ package io.ostraka.storage.undo;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.Layer;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Arrays;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -16,7 +16,7 @@ final class UndoKeys implements Layer.KeyCursor {
     private final Family family;
     private final List<Bucket> buckets;
 
-    UndoKeys(ReadView snapshot, List<Long> buckets, Family family, byte[] from, byte[] to) {
+    UndoKeys(StoreSnapshot snapshot, List<Long> buckets, Family family, byte[] from, byte[] to) {
         this.family = family;
         this.buckets = buckets.stream()
                 .map(id -> new Bucket(

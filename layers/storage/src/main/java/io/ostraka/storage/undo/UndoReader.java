@@ -4,8 +4,8 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Keys;
 import io.ostraka.storage.Layer;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -24,13 +24,13 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class UndoReader {
 
-    private final ReadView snapshot;
+    private final StoreSnapshot snapshot;
     private final List<Long> buckets;
     private final long time;
     private final Rows records;
 
     /** Opens the {@code buckets} that hold the writes applied after {@code time}, oldest first. */
-    public UndoReader(ReadView snapshot, List<Long> buckets, long time) {
+    public UndoReader(StoreSnapshot snapshot, List<Long> buckets, long time) {
         this.snapshot = snapshot;
         this.buckets = buckets;
         this.time = time;
@@ -119,7 +119,7 @@ public final class UndoReader {
      * @param addedLater maps the ident of a collection or index to a test for the record numbers that were added after the time, or to
      *     empty if the collection is unchanged. Appended records and their index entries have no undo records, and are hidden by their number.
      */
-    public ReadView view(IntFunction<Optional<LongPredicate>> addedLater) {
+    public StoreSnapshot view(IntFunction<Optional<LongPredicate>> addedLater) {
         Map<Integer, Optional<LongPredicate>> known = new ConcurrentHashMap<>();
         return snapshot.under(new Layer() {
             private Optional<LongPredicate> addedTo(byte[] key) {

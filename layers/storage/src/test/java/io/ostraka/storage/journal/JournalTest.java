@@ -7,9 +7,9 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.storage.StoreSnapshot;
 import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
@@ -174,8 +174,8 @@ class JournalTest {
                 batch.put(Family.META, key, new byte[] {value});
                 byte[] previous = {(byte) (value - 1)};
                 var _ = engine.writeUnlogged(batch, () -> {
-                    try (ReadView view = engine.read()) {
-                        assertThat(view.get(Family.META, key)).isEqualTo(previous);
+                    try (StoreSnapshot snapshot = engine.read()) {
+                        assertThat(snapshot.get(Family.META, key)).isEqualTo(previous);
                     }
                 });
             }

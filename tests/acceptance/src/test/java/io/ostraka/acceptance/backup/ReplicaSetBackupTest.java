@@ -20,7 +20,7 @@ import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.cli.BackupTool;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.apply.RedoLog;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
@@ -134,8 +134,8 @@ class ReplicaSetBackupTest {
         assertThat(new Archive(archive).backups()).containsExactly("00000002");
         assertThat(restoredIds()).containsExactly(1, 2);
         assertThat(directory.resolve("source/ostraka.checkpoints")).isEmptyDirectory();
-        try (View view = source.member().view()) {
-            assertThat(RedoLog.read(view.store(), 0, Long.MAX_VALUE)).isEmpty();
+        try (Snapshot snapshot = source.member().snapshot()) {
+            assertThat(RedoLog.read(snapshot.store(), 0, Long.MAX_VALUE)).isEmpty();
         }
         try (MemberProcess other = open(target.resolve("rs"), 0)) {
             assertThat(ToolRun.fails("backup", "--uri", "mongodb://" + other.address(), "--to", archive))
@@ -154,8 +154,8 @@ class ReplicaSetBackupTest {
         assertThat(restoredIds()).containsExactly(1, 2, 3);
         try (MemberProcess restored = open(target.resolve("rs"), 0);
                 MongoClient reader = ClusterByHand.direct(restored.address());
-                View view = restored.member().view()) {
-            assertThat(view.oplogTotals().bytes()).isBetween(1L, 10_000L);
+                Snapshot snapshot = restored.member().snapshot()) {
+            assertThat(snapshot.oplogTotals().bytes()).isBetween(1L, 10_000L);
             assertThatThrownBy(() ->
                             things(reader).watch().startAtOperationTime(before).first())
                     .hasMessageContaining("ChangeStreamHistoryLost");

@@ -19,7 +19,7 @@ final class PastReaders {
     /** {@code interruptions} counts those before the cursor was opened. */
     private record HeldCursor(String name, Cursor cursor, List<BsonDocument> expected, int interruptions) {}
 
-    private record Snapshot(
+    private record PastRead(
             Slot slot,
             BsonValue time,
             long startNanos,
@@ -30,7 +30,7 @@ final class PastReaders {
 
     private final Cluster cluster;
     private final List<HeldCursor> cursors = new ArrayList<>();
-    private final List<Snapshot> snapshots = new ArrayList<>();
+    private final List<PastRead> snapshots = new ArrayList<>();
 
     PastReaders(Cluster cluster) {
         this.cluster = cluster;
@@ -56,7 +56,7 @@ final class PastReaders {
         long startNanos = cluster.deployment().clock().nanos();
         BsonDocument reply = cluster.query(
                 turn.database(), json("{find: '%s', limit: 1, readConcern: {level: 'snapshot'}}", turn.name()));
-        snapshots.add(new Snapshot(
+        snapshots.add(new PastRead(
                 turn.slot(),
                 reply.getDocument("cursor").get("atClusterTime"),
                 startNanos,
@@ -95,7 +95,7 @@ final class PastReaders {
         return held.cursor().isOpen();
     }
 
-    private boolean isReadable(Snapshot snapshot, Random random) {
+    private boolean isReadable(PastRead snapshot, Random random) {
         Selection selection =
                 snapshot.queries().get(random.nextInt(snapshot.queries().size()));
         BsonDocument find = selection

@@ -113,7 +113,7 @@ final class Readers {
     }
 
     private static long appliedTime(MemberProcess member) {
-        try (var view = member.member().view()) {
+        try (var view = member.member().snapshot()) {
             return view.time();
         }
     }

@@ -12,7 +12,7 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.output.OutCollection;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RouterProcess;
@@ -139,15 +139,15 @@ final class InspectedDeployment implements AutoCloseable {
     }
 
     Stream<CollectionEntry> collections() {
-        return members.stream().flatMap(process -> process.member().views().catalog().all().stream());
+        return members.stream().flatMap(process -> process.member().snapshots().catalog().all().stream());
     }
 
     /** The number of writes that all members have applied. */
     long writes() {
         long total = 0;
         for (MemberProcess process : members) {
-            try (View view = process.member().view()) {
-                total += view.position().index();
+            try (Snapshot snapshot = process.member().snapshot()) {
+                total += snapshot.position().index();
             }
         }
         return total;
@@ -157,8 +157,8 @@ final class InspectedDeployment implements AutoCloseable {
     List<String> unfinished() {
         List<String> found = new ArrayList<>();
         for (MemberProcess process : members) {
-            try (View view = process.member().view()) {
-                for (CollectionEntry entry : view.catalog().all()) {
+            try (Snapshot snapshot = process.member().snapshot()) {
+                for (CollectionEntry entry : snapshot.catalog().all()) {
                     if (OutCollection.isOne(entry.namespace())
                             || ReshardPlan.isCopy(entry.namespace())
                             || !entry.indexes().stream().allMatch(IndexEntry::isReady)
@@ -166,7 +166,7 @@ final class InspectedDeployment implements AutoCloseable {
                                     .filter(owned -> !owned.blocked().isEmpty())
                                     .isPresent()
                             || (IN_PROGRESS.contains(entry.namespace().collection())
-                                    && view.totals(entry).documents() > 0)) {
+                                    && snapshot.totals(entry).documents() > 0)) {
                         found.add(entry.namespace().toString());
                     }
                 }
@@ -182,13 +182,13 @@ final class InspectedDeployment implements AutoCloseable {
     Map<String, Set<String>> contents() {
         Map<String, Set<String>> all = new TreeMap<>();
         for (MemberProcess process : members) {
-            try (View view = process.member().view()) {
-                for (CollectionEntry entry : view.catalog().all()) {
+            try (Snapshot snapshot = process.member().snapshot()) {
+                for (CollectionEntry entry : snapshot.catalog().all()) {
                     if (entry.ownership()
                             .filter(owned -> owned.owned().isEmpty())
                             .isEmpty()) {
                         describe(
-                                view,
+                                snapshot,
                                 entry,
                                 all.computeIfAbsent(entry.namespace().toString(), _ -> new TreeSet<>()));
                     }
@@ -198,7 +198,7 @@ final class InspectedDeployment implements AutoCloseable {
         return all;
     }
 
-    private static void describe(View view, CollectionEntry entry, Set<String> lines) {
+    private static void describe(Snapshot snapshot, CollectionEntry entry, Set<String> lines) {
         String name = entry.namespace().toString();
         lines.add("uuid " + Base64.getEncoder().encodeToString(entry.uuidValue().getData()));
         lines.add("options " + entry.options().toJson());
@@ -206,10 +206,10 @@ final class InspectedDeployment implements AutoCloseable {
                 .forEach(index -> lines.add(
                         "index " + index.definition().toDocument().toBson().toJson()));
         int limit = VOLATILE.contains(name) ? 0 : HISTORIES.contains(name) ? 3 : Integer.MAX_VALUE;
-        try (RecordCursor rows = view.stored(entry).scan()) {
+        try (RecordCursor rows = snapshot.stored(entry).scan()) {
             while (rows.next() && limit-- > 0) {
                 RawDocument document = rows.document();
-                if (View.owns(entry, document)) {
+                if (Snapshot.owns(entry, document)) {
                     lines.add(document.toBson().toJson());
                 }
             }

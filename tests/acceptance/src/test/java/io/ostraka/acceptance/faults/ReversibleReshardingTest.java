@@ -20,7 +20,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -118,7 +118,7 @@ class ReversibleReshardingTest {
         run("{updateZoneKeyRange: '@', min: {a: 50}, max: {a: MaxKey}, zone: 'east'}");
         List<String> layout = layout();
         int stored = cluster.shard(0)
-                .views()
+                .snapshots()
                 .catalog()
                 .get(Namespace.parse(namespace))
                 .ident();
@@ -140,7 +140,7 @@ class ReversibleReshardingTest {
         run(REVERT);
         assertThat(layout()).isEqualTo(layout);
         assertThat(cluster.shard(0)
-                        .views()
+                        .snapshots()
                         .catalog()
                         .get(Namespace.parse(namespace))
                         .ident())
@@ -299,15 +299,15 @@ class ReversibleReshardingTest {
 
     private static void damageCopy(int id, Damage damage) {
         try (WriteUnit unit = cluster.shard(0).writeUnits().begin()) {
-            View view = unit.snapshot();
-            CollectionEntry copy = view.catalog().all().stream()
+            Snapshot snapshot = unit.snapshot();
+            CollectionEntry copy = snapshot.catalog().all().stream()
                     .filter(entry -> ReshardPlan.isCopy(entry.namespace()))
                     .findFirst()
                     .orElseThrow();
             damage.apply(
                     unit.changes(),
                     copy,
-                    Lookup.byId(view, copy.withOwnership(Optional.empty()), KeyString.of(new BsonInt32(id)))
+                    Lookup.byId(snapshot, copy.withOwnership(Optional.empty()), KeyString.of(new BsonInt32(id)))
                             .orElseThrow());
             commit(unit);
         }

@@ -11,7 +11,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import java.nio.file.Path;
@@ -63,10 +63,10 @@ class PurgedRangeTest {
                 admin.run("{split: 'd.ranged', middle: {k: 15}}");
                 cluster.shard("b", 1);
                 OPTIONS.keySet().forEach(name -> move(admin, name, "b"));
-                long moved = member.views().time();
+                long moved = member.snapshots().time();
                 Awaiting.await(() -> {
-                    try (View view = member.view()) {
-                        return view.historyStart() >= moved;
+                    try (Snapshot snapshot = member.snapshot()) {
+                        return snapshot.historyStart() >= moved;
                     }
                 });
                 new Admin(donor).run("{setParameter: 1, minSnapshotHistoryWindowInSeconds: 300}");
@@ -90,10 +90,10 @@ class PurgedRangeTest {
 
     /** Returns the number of orphans. Without undo records, they also vanish from a past snapshot. */
     private static long purge(Member member, Admin donor, Namespace namespace) {
-        long before = member.views().time();
+        long before = member.snapshots().time();
         donor.run(String.format(Locale.ROOT, "{cleanupOrphaned: '%s'}", namespace));
-        CollectionEntry collection = member.views().catalog().get(namespace);
-        try (View past = member.views().at(before).orElseThrow();
+        CollectionEntry collection = member.snapshots().catalog().get(namespace);
+        try (Snapshot past = member.snapshots().at(before).orElseThrow();
                 RecordCursor records = past.stored(collection).scan()) {
             long count = 0;
             while (records.next()) {

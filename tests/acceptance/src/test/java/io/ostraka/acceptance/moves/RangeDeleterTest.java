@@ -20,7 +20,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.shard.MoveRows;
@@ -61,8 +61,8 @@ class RangeDeleterTest {
     }
 
     private static long documents(Member member) {
-        try (View view = member.view()) {
-            return view.totals(view.find(THINGS).orElseThrow()).documents();
+        try (Snapshot snapshot = member.snapshot()) {
+            return snapshot.totals(snapshot.find(THINGS).orElseThrow()).documents();
         }
     }
 
@@ -87,7 +87,7 @@ class RangeDeleterTest {
                         "mongodb://" + process.address() + "/?directConnection=true");
                 TaskScope term = process.member().taskRunner().newScope()) {
             RangeDeleter deleter = new RangeDeleter(
-                    process.member().views(),
+                    process.member().snapshots(),
                     process.member().orphanDeleter(),
                     process.member().atomicWrite(),
                     Clock.SYSTEM,
@@ -104,7 +104,7 @@ class RangeDeleterTest {
             scenario.run(
                     process.member(),
                     deleter,
-                    process.member().views().catalog().get(THINGS));
+                    process.member().snapshots().catalog().get(THINGS));
         }
     }
 

@@ -175,7 +175,7 @@ class TableMigrationTest {
         long time = recipient(0).clock().reading().getValue();
         collection.deleteOne(Filters.eq(6));
         for (int number = 0; number < 3; number++) {
-            recipient(number).views().progress().reaches(time).join();
+            recipient(number).snapshots().progress().reaches(time).join();
             assertThat(recipient(number).engine().files().ingestedTables()).isPositive();
             try (MongoClient member =
                     ClusterByHand.direct(cluster.members("recipient").get(number))) {

@@ -11,7 +11,7 @@ import com.mongodb.client.model.changestream.FullDocumentBeforeChange;
 import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.nio.file.Path;
@@ -56,11 +56,11 @@ class OplogRunTest {
                             .getCollection("oplog.rs")
                             .countDocuments())
                     .isPositive();
-            try (View view = node.member().view()) {
+            try (Snapshot snapshot = node.member().snapshot()) {
                 List<OplogRow> all = new ArrayList<>();
                 long bytes = 0;
                 int keys = 0;
-                try (OplogReader reader = new OplogReader(view, 0, 0)) {
+                try (OplogReader reader = new OplogReader(snapshot, 0, 0)) {
                     for (Optional<OplogRow> row = reader.next(); row.isPresent(); row = reader.next()) {
                         all.add(row.get());
                         bytes += reader.bytes();
@@ -69,16 +69,16 @@ class OplogRunTest {
                 }
                 assertThat(all).hasSizeGreaterThan(3 * DOCUMENTS);
                 assertThat(keys).isLessThan(DOCUMENTS / 3);
-                try (var images = new OplogImages.Released(view.store())) {
+                try (var images = new OplogImages.Released(snapshot.store())) {
                     assertThat(bytes + images.bytesBefore(-1))
-                            .isEqualTo(view.oplogTotals().bytes());
+                            .isEqualTo(snapshot.oplogTotals().bytes());
                 }
                 for (OplogRow row : all) {
-                    try (OplogReader reader = new OplogReader(view, row.time(), row.number())) {
+                    try (OplogReader reader = new OplogReader(snapshot, row.time(), row.number())) {
                         assertThat(reader.next()).contains(row);
                     }
                 }
-                try (OplogReader reader = OplogReader.backwards(view, view.time())) {
+                try (OplogReader reader = OplogReader.backwards(snapshot, snapshot.time())) {
                     assertThat(Stream.generate(reader::next)
                                     .takeWhile(Optional::isPresent)
                                     .map(Optional::get)

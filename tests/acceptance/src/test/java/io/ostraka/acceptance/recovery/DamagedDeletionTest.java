@@ -21,7 +21,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.stats.ShardCounters;
@@ -70,7 +70,7 @@ class DamagedDeletionTest {
             Member member = startDamaged(members, root).process().member();
             try (TaskScope term = member.taskRunner().newScope()) {
                 RangeDeleter deleter = new RangeDeleter(
-                        member.views(),
+                        member.snapshots(),
                         member.orphanDeleter(),
                         member.atomicWrite(),
                         Clock.SYSTEM,
@@ -85,14 +85,14 @@ class DamagedDeletionTest {
                             member.internal("test", Deadline.never(Clock.SYSTEM)),
                             evaluation -> {
                                 evaluation.setOwnership(namespace, Optional.of(nothing));
-                                View view = evaluation.view();
+                                Snapshot snapshot = evaluation.snapshot();
                                 evaluation.disown(
                                         namespace,
-                                        view.totals(view.find(namespace).orElseThrow())
+                                        snapshot.totals(snapshot.find(namespace).orElseThrow())
                                                 .all());
                                 return true;
                             });
-                    UUID uuid = member.views().catalog().get(namespace).uuid();
+                    UUID uuid = member.snapshots().catalog().get(namespace).uuid();
                     deleter.schedule(uuid, namespace, uuid, new KeyRange(key.lowest(), key.highest()));
                 }
                 assertThatThrownBy(() -> deleter.finish(DAMAGED))

@@ -20,7 +20,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.maintenance.Validation;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess;
@@ -153,10 +153,10 @@ class DamagedDirectoryTest {
         try (MemberProcess process = start(directory, true)) {
             Member member = process.member();
             Awaiting.await(member::isLeader);
-            try (View view = member.view()) {
+            try (Snapshot snapshot = member.snapshot()) {
                 Validation validation = new Validation(
-                                view,
-                                view.catalog().get(NAMESPACE),
+                                snapshot,
+                                snapshot.catalog().get(NAMESPACE),
                                 member.writeUnits().indexer(),
                                 member.internal("validate", Deadline.never(Clock.SYSTEM)))
                         .run();

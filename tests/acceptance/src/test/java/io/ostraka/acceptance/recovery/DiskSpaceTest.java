@@ -16,7 +16,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
 import io.ostraka.node.apply.MetaRows;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.process.MemberProcess.Kind;
@@ -227,10 +227,10 @@ class DiskSpaceTest {
     }
 
     private static long uncompactedBytes(Node node) {
-        try (View view = node.process().member().views().open()) {
-            return view.catalog().all().stream()
+        try (Snapshot snapshot = node.process().member().snapshots().open()) {
+            return snapshot.catalog().all().stream()
                     .filter(entry -> entry.namespace().database().equals("d"))
-                    .mapToLong(entry -> MetaRows.deletedBytes(view.store(), entry.ident()))
+                    .mapToLong(entry -> MetaRows.deletedBytes(snapshot.store(), entry.ident()))
                     .sum();
         }
     }

@@ -9,7 +9,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.session.ResultParts;
 import io.ostraka.node.session.SessionWriter;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.SessionRecord.Run;
 import io.ostraka.server.process.MemberProcess.Kind;
@@ -40,9 +40,11 @@ class SessionMergeTest {
                 locks.session(busy, operation);
                 writer.merge(List.of(record(busy, 4), record(idle, 6)), operation);
             }
-            try (View view = member.views().open()) {
-                assertThat(writer.find(view, busy).map(SessionRecord::number)).contains(5L);
-                assertThat(writer.find(view, idle).map(SessionRecord::number)).contains(6L);
+            try (Snapshot snapshot = member.snapshots().open()) {
+                assertThat(writer.find(snapshot, busy).map(SessionRecord::number))
+                        .contains(5L);
+                assertThat(writer.find(snapshot, idle).map(SessionRecord::number))
+                        .contains(6L);
             }
         }
     }
@@ -70,8 +72,8 @@ class SessionMergeTest {
             writer.merge(List.of(received, received), operation);
             SessionRecord merged = writer.find(stored.lsid()).orElseThrow();
             assertThat(merged).isEqualTo(stored.withResults(2, List.of()));
-            try (View view = member.views().open()) {
-                assertThat(ResultParts.read(view, merged, 1))
+            try (Snapshot snapshot = member.snapshots().open()) {
+                assertThat(ResultParts.read(snapshot, merged, 1))
                         .containsExactly(new Run(2, 2, result), new Run(5, 1, result));
             }
             assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 100, id, operation)))

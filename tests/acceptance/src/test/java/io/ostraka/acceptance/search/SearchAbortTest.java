@@ -65,12 +65,12 @@ class SearchAbortTest {
             StoppedClock clock = new StoppedClock();
             try (LuceneSearch search = new LuceneSearch(new SearchParts(
                     unwritable,
-                    recipient.views(),
+                    recipient.snapshots(),
                     recipient::truncate,
                     recipient.diskMonitor(),
                     recipient.taskRunner(),
                     clock))) {
-                recipient.views().useSearch(search);
+                recipient.snapshots().useSearch(search);
                 Admin admin = new Admin(client);
                 CompletableFuture<Integer> refusal = CompletableFuture.supplyAsync(
                         () -> admin.refusal("{moveCollection: 'd.c', toShard: 'recipient'}"),

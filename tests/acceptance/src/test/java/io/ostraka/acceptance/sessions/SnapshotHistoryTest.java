@@ -9,7 +9,7 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.nio.file.Path;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -115,8 +115,8 @@ class SnapshotHistoryTest {
                     run(database, "{insert: 'c', documents: [{_id: 1}]}").getTimestamp("operationTime");
             Awaiting.await(() -> {
                 run(database, "{insert: 'other', documents: [{}]}");
-                try (View view = node.member().view()) {
-                    return view.historyStart() > first.getValue();
+                try (Snapshot snapshot = node.member().snapshot()) {
+                    return snapshot.historyStart() > first.getValue();
                 }
             });
             assertThatThrownBy(() -> find(database, "{}", at(first))).hasMessageContaining("SnapshotTooOld");

@@ -13,7 +13,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.OplogReader;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.state.MigrationDonorState;
@@ -66,16 +66,16 @@ final class Mutations {
     }
 
     private static void readIngestedRecords(Member shard) {
-        try (View view = shard.view();
-                OplogReader oplog = new OplogReader(view, 0, 0)) {
+        try (Snapshot snapshot = shard.snapshot();
+                OplogReader oplog = new OplogReader(snapshot, 0, 0)) {
             for (Optional<OplogRow> entry = oplog.next(); entry.isPresent(); entry = oplog.next()) {
                 OplogRow.Header header = entry.get().header();
                 if (header.kind() == OplogRow.Kind.INSERT
                         && entry.get().postImage().isEmpty()) {
                     header.collection()
-                            .flatMap(view.catalog()::find)
+                            .flatMap(snapshot.catalog()::find)
                             .ifPresent(collection -> CacheMutation.readAndCacheMiss(
-                                    view.store(),
+                                    snapshot.store(),
                                     collection.ident(),
                                     header.recordId().orElseThrow()));
                 }
@@ -104,7 +104,7 @@ final class Mutations {
     private void change(Member shard, BsonDocument row) {
         try {
             Void unused = shard.transact(List.of(MoveRows.RECEIPTS), List.of(), operation(), evaluation -> {
-                row.put("upTo", new BsonInt64(evaluation.view().time()));
+                row.put("upTo", new BsonInt64(evaluation.snapshot().time()));
                 evaluation.put(MoveRows.RECEIPTS, row);
                 return null;
             });
@@ -114,8 +114,8 @@ final class Mutations {
     }
 
     private static List<BsonDocument> rows(Member shard, Namespace namespace) {
-        try (View view = shard.view()) {
-            return StoredRows.all(view, namespace);
+        try (Snapshot snapshot = shard.snapshot()) {
+            return StoredRows.all(snapshot, namespace);
         }
     }
 
@@ -175,8 +175,8 @@ final class Mutations {
     }
 
     private static boolean owns(Member shard, Namespace namespace, BsonDocument document) {
-        try (View view = shard.view()) {
-            return view.find(namespace)
+        try (Snapshot snapshot = shard.snapshot()) {
+            return snapshot.find(namespace)
                     .flatMap(CollectionEntry::ownership)
                     .filter(owned -> owned.owns(owned.key().keyOf(RawDocument.of(document))))
                     .isPresent();
@@ -190,7 +190,7 @@ final class Mutations {
     private void abortPrepared() {
         while (!closed) {
             for (Member shard : shards.get()) {
-                List<PreparedTransaction> prepared = shard.views().prepared();
+                List<PreparedTransaction> prepared = shard.snapshots().prepared();
                 clock.pause(UNBLOCKS_NANOS);
                 try {
                     prepared.forEach(transaction -> shard.transactionEnds()

@@ -7,7 +7,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.placement.Ownership;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
 import io.ostraka.sharding.shard.ReshardRows;
@@ -85,7 +85,7 @@ class ReshardingFailoverTest {
             Documents documents = create();
             run(RESHARD.replace("600", "40"));
             documents.write(1);
-            long written = world.shard(2).views().time();
+            long written = world.shard(2).snapshots().time();
             scheduler.pause(Duration.ofSeconds(30).toNanos());
             assertThat(donorStates().getFirst().getInt64("t0").getValue()).isGreaterThanOrEqualTo(written);
             World.together(List.of(() -> world.stepDown(0, Duration.ofSeconds(30)), () -> {
@@ -147,8 +147,8 @@ class ReshardingFailoverTest {
     }
 
     private List<BsonDocument> donorStates() {
-        try (View view = world.shard(2).view()) {
-            return StoredRows.all(view, ReshardRows.DONORS);
+        try (Snapshot snapshot = world.shard(2).snapshot()) {
+            return StoredRows.all(snapshot, ReshardRows.DONORS);
         }
     }
 
@@ -221,7 +221,7 @@ class ReshardingFailoverTest {
     private void assertNothingIsLeft() {
         world.settle();
         for (int shard = 0; shard < 3; shard++) {
-            assertThat(world.shard(shard).views().catalog().all())
+            assertThat(world.shard(shard).snapshots().catalog().all())
                     .noneMatch(entry -> ReshardPlan.isCopy(entry.namespace())
                             || entry.ownership().flatMap(Ownership::retainedKey).isPresent());
         }

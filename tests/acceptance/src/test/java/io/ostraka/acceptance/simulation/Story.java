@@ -35,7 +35,7 @@ final class Story {
             configServer.all("config", find).forEach(row -> System.out.println(each + " " + row.toJson()));
         }
         for (Member shard : shards) {
-            shard.views()
+            shard.snapshots()
                     .catalog()
                     .all()
                     .forEach(entry ->

@@ -198,7 +198,7 @@ final class World implements AutoCloseable {
 
     int preparedTransactions() {
         return members.stream()
-                .mapToInt(process -> process.member().views().prepared().size())
+                .mapToInt(process -> process.member().snapshots().prepared().size())
                 .sum();
     }
 
@@ -303,7 +303,7 @@ final class World implements AutoCloseable {
     String owned() {
         return members.subList(1, members.size()).stream()
                 .map(shard -> shard.connectionString() + " "
-                        + shard.member().views().catalog().all().stream()
+                        + shard.member().snapshots().catalog().all().stream()
                                 .filter(entry -> entry.ownership().isPresent())
                                 .map(entry -> entry.namespace() + " "
                                         + entry.ownership().get())

@@ -15,9 +15,9 @@ public final class Owners {
 
     /** Sets a collection's ownership, and counts the documents outside it as orphans, as a migration does. */
     public static void set(AtomicWrite.Evaluation evaluation, Namespace namespace, Optional<Ownership> ownership) {
-        CollectionEntry collection = evaluation.view().find(namespace).orElseThrow();
-        DocumentSum added = evaluation.view().totals(collection).notOwned().negated();
-        try (RecordCursor rows = evaluation.view().stored(collection).scan()) {
+        CollectionEntry collection = evaluation.snapshot().find(namespace).orElseThrow();
+        DocumentSum added = evaluation.snapshot().totals(collection).notOwned().negated();
+        try (RecordCursor rows = evaluation.snapshot().stored(collection).scan()) {
             while (rows.next()) {
                 RawDocument document = rows.document();
                 if (ownership

@@ -91,7 +91,7 @@ class LargeDocumentUpdatesTest {
         Operation operation = Operation.ofProcess("truncate", "local", Deadline.never(Clock.SYSTEM));
         new OplogTruncator(
                         node.member().writeUnits(),
-                        node.member().views(),
+                        node.member().snapshots(),
                         node.member().settings().clock(),
                         () -> new OplogTruncator.Limits(1, 1, 0),
                         keepFrom::getValue)

@@ -131,7 +131,7 @@ public final class ScaleBench {
     private static void fill(MemberProcess config) {
         Ids ids = Ids.system();
         MemberStore store = new MemberStore(
-                config.member().views(),
+                config.member().snapshots(),
                 config.member().collections(),
                 config.member().atomicWrite(),
                 config.member().set().format(),

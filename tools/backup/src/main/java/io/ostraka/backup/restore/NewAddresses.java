@@ -7,8 +7,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.member.OfflineMember;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.StoredFormat;
-import io.ostraka.node.view.View;
 import io.ostraka.replicaset.PendingRestore;
 import io.ostraka.replicaset.RestoredName;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -97,7 +97,7 @@ final class NewAddresses {
                 .toList();
         if (!isEmbedded()
                 && !peers.isEmpty()
-                && DataFormat.PENDING_RESTORE.isAllowedIn(StoredFormat.read(member.views()))) {
+                && DataFormat.PENDING_RESTORE.isAllowedIn(StoredFormat.read(member.snapshots()))) {
             member.write(
                     Catalog.SET_CONFIG,
                     write -> write.put(
@@ -106,12 +106,12 @@ final class NewAddresses {
                                             part.shard(),
                                             time,
                                             peers,
-                                            isConfig(part) ? reused(peers, write.view()) : List.of())
+                                            isConfig(part) ? reused(peers, write.snapshot()) : List.of())
                                     .toBson()));
         }
         member.write(
                 VERSIONS,
-                write -> StoredRows.get(write.view(), VERSIONS, ShardIdentity.ID)
+                write -> StoredRows.get(write.snapshot(), VERSIONS, ShardIdentity.ID)
                         .map(ShardIdentity::of)
                         .ifPresent(old -> write.put(
                                 VERSIONS, new ShardIdentity(old.shard(), old.clusterId(), configServers()).toBson())));
@@ -119,11 +119,11 @@ final class NewAddresses {
             member.write(Catalog.SET_CONFIG, write -> write.put(Catalog.SET_CONFIG, PendingRestore.timeDocument(time)));
             member.write(
                     ROUTERS,
-                    write -> StoredRows.all(write.view(), ROUTERS).forEach(router -> {
+                    write -> StoredRows.all(write.snapshot(), ROUTERS).forEach(router -> {
                         var _ = write.delete(ROUTERS, Objects.requireNonNull(router.get("_id")));
                     }));
             member.write(SHARDS, write -> {
-                for (BsonDocument document : StoredRows.all(write.view(), SHARDS)) {
+                for (BsonDocument document : StoredRows.all(write.snapshot(), SHARDS)) {
                     ShardRow shard = ShardRow.of(document);
                     if (manifest.parts().stream()
                             .noneMatch(other -> other.replicaSet().equals(shard.set()))) {
@@ -137,8 +137,8 @@ final class NewAddresses {
     }
 
     /** Returns the peers that resolve to the address of an original shard. */
-    private static List<String> reused(List<String> peers, View view) {
-        Set<String> original = StoredRows.all(view, SHARDS).stream()
+    private static List<String> reused(List<String> peers, Snapshot snapshot) {
+        Set<String> original = StoredRows.all(snapshot, SHARDS).stream()
                 .flatMap(row -> ReplicaSetClient.hostsOf(ShardRow.of(row).connectionString()).stream())
                 .collect(Collectors.toSet());
         return peers.stream()

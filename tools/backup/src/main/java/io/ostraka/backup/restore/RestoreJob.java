@@ -18,7 +18,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.transaction.CommitDecisions;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.RestoredCluster;
 import io.ostraka.server.process.Version;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -208,11 +208,11 @@ public final class RestoreJob {
                 part.shard(),
                 member.decisions().stream()
                         .collect(Collectors.toMap(CommitDecisions.Decision::id, CommitDecisions.Decision::time)));
-        try (View view = member.views().open()) {
-            if (!view.prepared().isEmpty()) {
+        try (Snapshot snapshot = member.snapshots().open()) {
+            if (!snapshot.prepared().isEmpty()) {
                 undecided.add(part);
             }
-            for (BsonDocument coordinator : StoredRows.all(view, COORDINATORS)) {
+            for (BsonDocument coordinator : StoredRows.all(snapshot, COORDINATORS)) {
                 if (manifest.isSharded()
                         && !CatalogRequests.retainsLayout(coordinator)
                         && coordinator.get("_id") instanceof BsonDocument id) {
@@ -221,13 +221,13 @@ public final class RestoreJob {
                 }
             }
             for (BsonDocument collection :
-                    manifest.isSharded() ? StoredRows.all(view, COLLECTIONS) : List.<BsonDocument>of()) {
+                    manifest.isSharded() ? StoredRows.all(snapshot, COLLECTIONS) : List.<BsonDocument>of()) {
                 for (String pending : CatalogRequests.pendingIn(collection).keySet()) {
                     reporter.warn("The restored cluster will resume " + pending + " on "
                             + collection.getString("_id").getValue() + ". To exclude it, use --before.");
                 }
             }
-            if (!StoredRows.all(view, USERS).isEmpty()) {
+            if (!StoredRows.all(snapshot, USERS).isEmpty()) {
                 secured = true;
             }
         }
@@ -238,7 +238,7 @@ public final class RestoreJob {
      * means abort. If the coordinator is restored elsewhere, the shard requests the decision when it starts.
      */
     private void resolve(OfflineMember member) {
-        for (PreparedTransaction transaction : member.views().prepared()) {
+        for (PreparedTransaction transaction : member.snapshots().prepared()) {
             transaction.coordinator().map(shard -> decisions.get(shard.name())).ifPresent(commits -> {
                 Optional<BsonTimestamp> commitTime = Optional.ofNullable(commits.get(transaction.id()));
                 member.decide(transaction.id(), commitTime);

@@ -20,7 +20,7 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.member.StoredRules;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.analysis.KeySummary;
 import io.ostraka.query.analysis.ShardKeyAnalyzer;
 import io.ostraka.query.run.ForeignCollections;
@@ -39,10 +39,10 @@ import org.jspecify.annotations.NullMarked;
 public final class AnalyzerCommands {
     /** The {@code $listSampledQueries} stage. */
     public static final SourceStage LIST_STAGE = (opened, namespace, options, operation) ->
-            SampleStore.list(opened.view(), AnalyzerRequests.listed(namespace, options), operation);
+            SampleStore.list(opened.snapshot(), AnalyzerRequests.listed(namespace, options), operation);
 
     private final SnapshotOpener opener;
-    private final Views views;
+    private final Snapshots snapshots;
     private final SampleStore store;
     private final StoredRules storedRules;
     private final MemberSettings member;
@@ -50,13 +50,13 @@ public final class AnalyzerCommands {
 
     public AnalyzerCommands(
             SnapshotOpener opener,
-            Views views,
+            Snapshots snapshots,
             SampleStore store,
             StoredRules storedRules,
             MemberSettings member,
             IntSupplier formatVersion) {
         this.opener = opener;
-        this.views = views;
+        this.snapshots = snapshots;
         this.store = store;
         this.storedRules = storedRules;
         this.member = member;
@@ -74,7 +74,7 @@ public final class AnalyzerCommands {
                                 request,
                                 KeySummarizer.summarize(
                                                 opener,
-                                                views.catalog(),
+                                                snapshots.catalog(),
                                                 request.namespace(),
                                                 Optional.empty(),
                                                 operation)
@@ -94,7 +94,7 @@ public final class AnalyzerCommands {
     private BsonDocument summarize(Fields fields, Operation operation) {
         return KeySummarizer.summarize(
                         opener,
-                        views.catalog(),
+                        snapshots.catalog(),
                         Namespace.parse(fields.ownString()),
                         fields.document("key").map(ShardKey::parse),
                         operation)
@@ -103,16 +103,16 @@ public final class AnalyzerCommands {
 
     private BsonDocument analyze(AnalyzerRequests.Analyze request, Operation operation) {
         rejectOnShard(operation);
-        KeySummary summary =
-                KeySummarizer.summarize(opener, views.catalog(), request.namespace(), request.indexedKey(), operation);
+        KeySummary summary = KeySummarizer.summarize(
+                opener, snapshots.catalog(), request.namespace(), request.indexedKey(), operation);
 
         RunContext context = opener.spilling(opener.context(operation), true, operation);
         try (SnapshotOpener.Opened opened = opener.open(operation, request.namespace())) {
             ForeignCollections collections = ForeignReads.in(
                             opener,
                             operation,
-                            opened.view(),
-                            views.catalog(),
+                            opened.snapshot(),
+                            snapshots.catalog(),
                             request.namespace().database(),
                             context)
                     .foreign();
@@ -126,7 +126,7 @@ public final class AnalyzerCommands {
                             request.sampleSize(summary.documents()),
                             request.distribution()
                                     ? Optional.of(SampleStore.list(
-                                            opened.view(), Optional.of(request.namespace()), operation))
+                                            opened.snapshot(), Optional.of(request.namespace()), operation))
                                     : Optional.empty());
         }
     }

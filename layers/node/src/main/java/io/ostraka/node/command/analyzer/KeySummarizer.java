@@ -9,7 +9,7 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.analysis.KeySummary;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.IndexStore;
@@ -43,7 +43,7 @@ final class KeySummarizer {
             ReadableCollection collection = opened.collection()
                     .orElseThrow(
                             () -> ErrorCode.NAMESPACE_NOT_FOUND.because("The namespace %s does not exist", namespace));
-            Totals totals = opened.view().totals(collection);
+            Totals totals = opened.snapshot().totals(collection);
             List<IndexEntry> indexes = key.map(wanted -> collection.indexes().stream()
                             .filter(index -> hasFields(index, wanted))
                             .toList())
@@ -59,7 +59,7 @@ final class KeySummarizer {
                                     && index.definition().fields().size()
                                             == key.orElseThrow().size()),
                     key.filter(_ -> !indexes.isEmpty())
-                            .map(wanted -> monotonicity(opened.view(), collection, indexes, wanted, operation)));
+                            .map(wanted -> monotonicity(opened.snapshot(), collection, indexes, wanted, operation)));
         }
     }
 
@@ -79,7 +79,11 @@ final class KeySummarizer {
     }
 
     private static BsonDocument monotonicity(
-            View view, ReadableCollection collection, List<IndexEntry> indexes, ShardKey key, Operation operation) {
+            Snapshot snapshot,
+            ReadableCollection collection,
+            List<IndexEntry> indexes,
+            ShardKey key,
+            Operation operation) {
         Optional<IndexEntry> ordered = indexes.stream()
                 .filter(index -> index.definition().supports(key))
                 .min(Comparator.comparingInt(
@@ -89,7 +93,7 @@ final class KeySummarizer {
             return new BsonDocument("type", new BsonString("unknown"));
         }
         // MongoDB defines the coefficient of a single hashed field as zero.
-        double coefficient = onlyHashed ? 0 : correlation(view, ordered.orElseThrow(), operation);
+        double coefficient = onlyHashed ? 0 : correlation(snapshot, ordered.orElseThrow(), operation);
         return new BsonDocument("recordIdCorrelationCoefficient", new BsonDouble(Math.round(coefficient * 1e10) / 1e10))
                 .append(
                         "type",
@@ -97,12 +101,12 @@ final class KeySummarizer {
     }
 
     /** Returns Pearson's correlation of index position and record ID, computed in one pass by Welford's method. */
-    private static double correlation(View view, IndexEntry index, Operation operation) {
+    private static double correlation(Snapshot snapshot, IndexEntry index, Operation operation) {
         double count = 0;
         double meanId = 0;
         double idVariance = 0;
         double covariance = 0;
-        try (Rows entries = view.entries(index)) {
+        try (Rows entries = snapshot.entries(index)) {
             if (!entries.last()) {
                 return 0;
             }

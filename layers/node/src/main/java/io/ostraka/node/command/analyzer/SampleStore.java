@@ -10,7 +10,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
 import java.time.Duration;
@@ -82,7 +82,7 @@ public final class SampleStore {
         return documents.isEmpty()
                 ? 0
                 : writer.run(List.of(SAMPLES), List.of(), operation, write -> {
-                    write.view()
+                    write.snapshot()
                             .find(SAMPLES)
                             .ifPresent(collection -> evictOldest(
                                     write,
@@ -107,8 +107,8 @@ public final class SampleStore {
     }
 
     private static void evictOldest(AtomicWrite.Evaluation write, CollectionEntry collection, long addedBytes) {
-        long excess = write.view().totals(collection).bytes() + addedBytes - MAX_BYTES;
-        try (RecordCursor rows = write.view().stored(collection).scan()) {
+        long excess = write.snapshot().totals(collection).bytes() + addedBytes - MAX_BYTES;
+        try (RecordCursor rows = write.snapshot().stored(collection).scan()) {
             while (excess > 0 && rows.next()) {
                 RawDocument oldest = rows.document();
                 excess -= write.delete(SAMPLES, oldest.get("_id")) ? oldest.size() : 0;
@@ -116,11 +116,11 @@ public final class SampleStore {
         }
     }
 
-    static List<RawDocument> list(View view, Optional<Namespace> namespace, Operation operation) {
+    static List<RawDocument> list(Snapshot snapshot, Optional<Namespace> namespace, Operation operation) {
         Optional<BsonString> wanted = namespace.map(name -> new BsonString(name.toString()));
         List<RawDocument> samples = new ArrayList<>();
-        view.find(SAMPLES).ifPresent(collection -> {
-            try (RecordCursor rows = view.stored(collection).scan()) {
+        snapshot.find(SAMPLES).ifPresent(collection -> {
+            try (RecordCursor rows = snapshot.stored(collection).scan()) {
                 while (rows.next()) {
                     operation.checkAlive();
                     RawDocument sample = rows.document();

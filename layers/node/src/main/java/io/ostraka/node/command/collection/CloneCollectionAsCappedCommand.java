@@ -57,12 +57,12 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
         Namespace from = new Namespace(request.database(), request.collection());
         Namespace to = new Namespace(request.database(), request.to());
         try (SnapshotOpener.Opened opened = reading.open(operation, from)) {
-            CollectionEntry source = opened.view()
+            CollectionEntry source = opened.snapshot()
                     .find(from)
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because(
                             "cloneCollectionAsCapped: source collection %s does not exist", from));
             source.checkMayBeCapped();
-            if (opened.view().find(to).isPresent()) {
+            if (opened.snapshot().find(to).isPresent()) {
                 throw NAMESPACE_EXISTS.because(
                         "cloneCollectionAsCapped failed - destination collection %s already exists", to);
             }
@@ -77,8 +77,8 @@ public final class CloneCollectionAsCappedCommand extends DeclaredCommand<Capped
     private void copy(
             SnapshotOpener.Opened opened, CollectionEntry source, Namespace to, long size, Operation operation) {
         Inserter inserter = inserters.apply(new Bypass(true, true));
-        long excess = opened.view().totals(source).bytes() - size;
-        try (Source.Walk<Source.Stored> records = new CollectionSource(opened.view(), source).records(false)) {
+        long excess = opened.snapshot().totals(source).bytes() - size;
+        try (Source.Walk<Source.Stored> records = new CollectionSource(opened.snapshot(), source).records(false)) {
             List<RawDocument> batch = new ArrayList<>();
             long bytes = 0;
             for (Source.Stored next = records.next(); next != null; next = records.next()) {

@@ -22,7 +22,7 @@ import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import java.util.List;
@@ -48,15 +48,15 @@ import org.bson.BsonInt64;
  */
 public final class CollModCommand extends DeclaredCommand<CollModRequest> {
     private final SnapshotOpener reading;
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final CollectionWriter collectionWriter;
 
     public CollModCommand(
-            SnapshotOpener reading, Views views, PlacementGuard guard, CollectionWriter collectionWriter) {
+            SnapshotOpener reading, Snapshots snapshots, PlacementGuard guard, CollectionWriter collectionWriter) {
         super(CatalogSpecs.COLL_MOD);
         this.reading = reading;
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.collectionWriter = collectionWriter;
     }
@@ -65,7 +65,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
     public RawDocument run(CollModRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);
-        if (Buckets.isName(namespace) && views.catalog().find(namespace).isEmpty()) {
+        if (Buckets.isName(namespace) && snapshots.catalog().find(namespace).isEmpty()) {
             throw ErrorCode.INVALID_NAMESPACE.because(
                     "Cannot run collMod on %s. Run it on the time series collection.", namespace);
         }
@@ -104,7 +104,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
 
     private IndexDefinition checkConvertible(Namespace namespace, CollModRequest.Index wanted, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
-            CollectionEntry entry = opened.view().catalog().get(namespace);
+            CollectionEntry entry = opened.snapshot().catalog().get(namespace);
             IndexEntry index = find(entry, wanted);
             if (index.isUnique()) {
                 return index.definition();
@@ -113,7 +113,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                 entry.checkNoIndexBuild("modify an index of");
             }
             checkPrepared(index.definition());
-            new DuplicateKeyFinder(opened.view(), entry, index, operation).refuse();
+            new DuplicateKeyFinder(opened.snapshot(), entry, index, operation).refuse();
             return index.definition();
         }
     }
@@ -171,7 +171,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                         .toList());
         BsonDocument options =
                 CollectionOptions.view(entry.options(), entry.namespace(), source, Optional.of(pipeline));
-        ResolvedView.check(views.catalog(), entry.namespace(), options);
+        ResolvedView.check(snapshots.catalog(), entry.namespace(), options);
         return options;
     }
 

@@ -15,7 +15,7 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.TransactionWriters;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
@@ -38,20 +38,20 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
 
     private static final Set<String> OF_VIEWS = Set.of("viewOn", "pipeline", "collation");
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final CollectionWriter collectionWriter;
     private final Profiles profiles;
     private final TransactionWriters transactions;
 
     public CreateCommand(
-            Views views,
+            Snapshots snapshots,
             PlacementGuard guard,
             CollectionWriter collectionWriter,
             Profiles profiles,
             TransactionWriters transactions) {
         super(CatalogSpecs.CREATE);
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.collectionWriter = collectionWriter;
         this.profiles = profiles;
@@ -74,7 +74,7 @@ public final class CreateCommand extends DeclaredCommand<CreateRequest> {
             return RawDocument.EMPTY;
         }
         if (request.viewOn().isPresent()) {
-            ResolvedView.check(views.catalog(), namespace, options);
+            ResolvedView.check(snapshots.catalog(), namespace, options);
         }
         CollectionWriter.Definition definition = new CollectionWriter.Definition(
                 uuid, options, CollectionTypeOptions.indexes(options), Optional.empty());

@@ -12,7 +12,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.local.Profiles;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.util.Optional;
 
 /**
@@ -23,14 +23,15 @@ import java.util.Optional;
  * A missing collection is not an error. Dropping the buckets of a time series drops the time series.
  */
 public final class DropCommand extends DeclaredCommand<Namespace> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final CollectionWriter collectionWriter;
     private final Profiles profiles;
 
-    public DropCommand(Views views, PlacementGuard guard, CollectionWriter collectionWriter, Profiles profiles) {
+    public DropCommand(
+            Snapshots snapshots, PlacementGuard guard, CollectionWriter collectionWriter, Profiles profiles) {
         super(CatalogSpecs.DROP);
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.collectionWriter = collectionWriter;
         this.profiles = profiles;
@@ -38,7 +39,7 @@ public final class DropCommand extends DeclaredCommand<Namespace> {
 
     @Override
     public RawDocument run(Namespace named, Operation operation) {
-        Namespace namespace = Buckets.of(views.catalog(), named)
+        Namespace namespace = Buckets.of(snapshots.catalog(), named)
                 .map(buckets -> buckets.series().namespace())
                 .orElse(named);
         guard.arrive(operation, namespace);
@@ -51,7 +52,7 @@ public final class DropCommand extends DeclaredCommand<Namespace> {
                             .build()
                     : RawDocument.EMPTY;
         }
-        Optional<CollectionEntry> entry = views.catalog().find(namespace);
+        Optional<CollectionEntry> entry = snapshots.catalog().find(namespace);
         RawBuilder reply = new RawBuilder();
         if ((entry.isPresent() || CollectionUuid.of(operation).isPresent())
                 && collectionWriter.drop(namespace, operation)

@@ -8,7 +8,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
@@ -24,13 +24,13 @@ final class DuplicateKeyFinder {
     /** The maximum number of violations to report. */
     private static final int SHOWN_MAX = 1_000;
 
-    private final View view;
+    private final Snapshot snapshot;
     private final CollectionEntry collection;
     private final IndexEntry index;
     private final Operation operation;
 
-    DuplicateKeyFinder(View view, CollectionEntry collection, IndexEntry index, Operation operation) {
-        this.view = view;
+    DuplicateKeyFinder(Snapshot snapshot, CollectionEntry collection, IndexEntry index, Operation operation) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.index = index;
         this.operation = operation;
@@ -42,7 +42,7 @@ final class DuplicateKeyFinder {
         BsonArray violations = new BsonArray();
         List<BsonValue> equal = new ArrayList<>();
         byte[] last = new byte[0];
-        try (Rows rows = view.entries(index)) {
+        try (Rows rows = snapshot.entries(index)) {
             for (boolean on = rows.first(); on && violations.size() < SHOWN_MAX; on = rows.next()) {
                 operation.checkAlive();
                 byte[] key = IndexStore.keyString(rows.key());
@@ -63,8 +63,8 @@ final class DuplicateKeyFinder {
     }
 
     private void id(RecordId record, List<BsonValue> to) {
-        view.document(collection, record)
-                .filter(document -> View.owns(collection, document))
+        snapshot.document(collection, record)
+                .filter(document -> Snapshot.owns(collection, document))
                 .map(document -> document.get("_id"))
                 .ifPresent(to::add);
     }

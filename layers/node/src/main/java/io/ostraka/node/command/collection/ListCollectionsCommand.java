@@ -14,9 +14,9 @@ import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.ShownCollection;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -33,14 +33,14 @@ import org.bson.BsonString;
  * </pre>
  */
 public final class ListCollectionsCommand extends DeclaredCommand<ListCollectionsRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
 
-    public ListCollectionsCommand(SnapshotOpener reading, Views views, CursorRegistry cursors) {
+    public ListCollectionsCommand(SnapshotOpener reading, Snapshots snapshots, CursorRegistry cursors) {
         super(CatalogSpecs.LIST_COLLECTIONS);
         this.reading = reading;
-        this.views = views;
+        this.snapshots = snapshots;
         this.cursors = cursors;
     }
 
@@ -48,11 +48,11 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
     public RawDocument run(ListCollectionsRequest request, Operation operation) {
         DocumentTest wanted = FilterCompiler.compile(FilterParser.parse(request.filter()), reading.context(operation));
         List<RawDocument> shown;
-        try (View view = reading.openForListing(operation, request.database());
+        try (Snapshot snapshot = reading.openForListing(operation, request.database());
                 ListingMemory memory = new ListingMemory()) {
-            List<ReadableCollection> all = new ArrayList<>(candidates(view.catalog(), request));
-            views.shown().values().stream()
-                    .map(ShownCollection::entry)
+            List<ReadableCollection> all = new ArrayList<>(candidates(snapshot.catalog(), request));
+            snapshots.shown().values().stream()
+                    .map(VirtualSource::entry)
                     .filter(entry -> entry.namespace().database().equals(request.database()))
                     .forEach(all::add);
             shown = all.stream()

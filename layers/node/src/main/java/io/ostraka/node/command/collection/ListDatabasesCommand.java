@@ -8,8 +8,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
@@ -31,10 +31,10 @@ public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesReq
 
     private record Held(long bytes, long documents) {}
 
-    private final Supplier<List<Views>> stores;
+    private final Supplier<List<Snapshots>> stores;
     private final SnapshotOpener reading;
 
-    public ListDatabasesCommand(SnapshotOpener reading, Supplier<List<Views>> stores) {
+    public ListDatabasesCommand(SnapshotOpener reading, Supplier<List<Snapshots>> stores) {
         super(CatalogSpecs.LIST_DATABASES);
         this.stores = stores;
         this.reading = reading;
@@ -68,14 +68,14 @@ public final class ListDatabasesCommand extends DeclaredCommand<ListDatabasesReq
     private Map<String, Held> held() {
         Map<String, Held> found = new TreeMap<>();
         ALWAYS.forEach(name -> found.put(name, new Held(0, 0)));
-        for (Views store : stores.get()) {
-            try (View view = store.open()) {
-                for (String database : view.catalog().databases()) {
+        for (Snapshots store : stores.get()) {
+            try (Snapshot snapshot = store.open()) {
+                for (String database : snapshot.catalog().databases()) {
                     long size = 0;
                     long documents = 0;
-                    for (CollectionEntry entry : view.catalog().ofDatabase(database)) {
-                        size += view.totals(entry).ownedBytes();
-                        documents += view.totals(entry).owned();
+                    for (CollectionEntry entry : snapshot.catalog().ofDatabase(database)) {
+                        size += snapshot.totals(entry).ownedBytes();
+                        documents += snapshot.totals(entry).owned();
                     }
                     found.put(database, new Held(size, documents));
                 }

@@ -11,7 +11,7 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.TransactionWriters;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replicaset.FormatVersion;
 import java.util.List;
@@ -26,20 +26,20 @@ import java.util.Optional;
  * </pre>
  */
 public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final IndexWriter indexWriter;
     private final TransactionWriters transactions;
     private final FormatVersion format;
 
     public CreateIndexesCommand(
-            Views views,
+            Snapshots snapshots,
             PlacementGuard guard,
             IndexWriter indexWriter,
             TransactionWriters transactions,
             FormatVersion format) {
         super(CatalogSpecs.CREATE_INDEXES);
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.indexWriter = indexWriter;
         this.transactions = transactions;
@@ -50,7 +50,7 @@ public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesReq
     public RawDocument run(CreateIndexesRequest request, Operation operation) {
         Namespace named = new Namespace(request.database(), request.collection());
         // mongorestore creates the indexes that it finds in MongoDB's oplog on the buckets.
-        Optional<Buckets> buckets = Buckets.of(views.catalog(), named);
+        Optional<Buckets> buckets = Buckets.of(snapshots.catalog(), named);
         Namespace namespace = buckets.map(found -> found.series().namespace()).orElse(named);
         guard.arrive(operation, namespace);
         List<RawDocument> specs = request.indexes().stream()
@@ -58,7 +58,7 @@ public final class CreateIndexesCommand extends DeclaredCommand<CreateIndexesReq
                         .orElse(spec))
                 .map(spec -> request.ignoresUnknown() ? IndexDefinition.known(spec) : spec)
                 .toList();
-        List<IndexDefinition> definitions = IndexSpecs.resolve(views.catalog(), format.current(), namespace, specs);
+        List<IndexDefinition> definitions = IndexSpecs.resolve(snapshots.catalog(), format.current(), namespace, specs);
         IndexWriter.Created created = transactions
                 .of(operation)
                 .map(transaction -> transaction.createIndexes(namespace, definitions))

@@ -15,7 +15,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import java.util.List;
@@ -26,13 +26,13 @@ import java.util.List;
  * <pre>{ dropIndexes: name, index: "*" | name | [ name, … ] | key }  →  { nIndexesWas }</pre>
  */
 public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final IndexWriter indexWriter;
 
-    public DropIndexesCommand(Views views, PlacementGuard guard, IndexWriter indexWriter) {
+    public DropIndexesCommand(Snapshots snapshots, PlacementGuard guard, IndexWriter indexWriter) {
         super(CatalogSpecs.DROP_INDEXES);
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.indexWriter = indexWriter;
     }
@@ -41,7 +41,7 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
     public RawDocument run(DropIndexesRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);
-        Buckets.reject(views.catalog(), namespace);
+        Buckets.reject(snapshots.catalog(), namespace);
         int before = switch (request.which()) {
             case DropIndexesRequest.Which.All _ -> indexWriter.dropAll(namespace, operation);
             case DropIndexesRequest.Which.Named(var names) -> indexWriter.drop(namespace, names, operation);
@@ -52,7 +52,7 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
     }
 
     private String named(Namespace namespace, RawDocument pattern) {
-        CollectionEntry entry = views.catalog().get(namespace);
+        CollectionEntry entry = snapshots.catalog().get(namespace);
         List<IndexField> fields = IndexDefinition.fields(pattern);
         entry.checkIsCollection();
         List<String> names = entry.listedIndexes().stream()

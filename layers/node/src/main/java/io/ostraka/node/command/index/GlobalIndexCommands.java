@@ -23,8 +23,8 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.GlobalIndexWriter;
 import io.ostraka.node.transaction.TransactionWriters;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.WriteUnits;
@@ -40,7 +40,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class GlobalIndexCommands {
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots views;
     private final PlacementGuard guard;
     private final AtomicWrite atomicWrite;
     private final TransactionWriters transactions;
@@ -48,7 +48,7 @@ public final class GlobalIndexCommands {
 
     public GlobalIndexCommands(
             WriteUnits units,
-            Views views,
+            Snapshots views,
             PlacementGuard guard,
             AtomicWrite atomicWrite,
             TransactionWriters transactions,
@@ -108,14 +108,14 @@ public final class GlobalIndexCommands {
 
     private RawDocument checksum(ChecksumRequest request, Operation operation) {
         try (SnapshotOpener.Opened opened = snapshots.open(operation, request.namespace())) {
-            CollectionEntry collection = opened.view().catalog().get(request.namespace());
+            CollectionEntry collection = opened.snapshot().catalog().get(request.namespace());
             Function<RawDocument, List<GlobalIndexEntry>> entriesOf = entriesOf(collection, request.index());
             Checksum sum = Checksum.NONE;
-            try (RecordCursor records = opened.view().stored(collection).scan()) {
+            try (RecordCursor records = opened.snapshot().stored(collection).scan()) {
                 while (records.next()) {
                     operation.checkAlive();
                     RawDocument document = records.document();
-                    if (View.owns(collection, document)) {
+                    if (Snapshot.owns(collection, document)) {
                         for (GlobalIndexEntry entry : entriesOf.apply(document)) {
                             sum = sum.plus(checksum(entry, request.layout()));
                         }

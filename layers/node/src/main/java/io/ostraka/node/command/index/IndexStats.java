@@ -8,7 +8,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 import java.util.function.Supplier;
@@ -17,13 +17,13 @@ import org.bson.BsonDocument;
 
 /** {@code $indexStats}: a document for each index, with how often plans used it since the member was opened. */
 public final class IndexStats {
-    private final Views views;
+    private final Snapshots snapshots;
     private final ReplicaSet set;
     private final Supplier<String> address;
     private final Clock clock;
 
-    public IndexStats(Views views, ReplicaSet set, Supplier<String> address, Clock clock) {
-        this.views = views;
+    public IndexStats(Snapshots snapshots, ReplicaSet set, Supplier<String> address, Clock clock) {
+        this.snapshots = snapshots;
         this.set = set;
         this.address = address;
         this.clock = clock;
@@ -45,7 +45,7 @@ public final class IndexStats {
                 .put("key", index.definition().keyPattern())
                 .put("host", address.get())
                 .openDocument("accesses")
-                .put("ops", views.indexUses().of(index.ident()))
+                .put("ops", snapshots.indexUses().of(index.ident()))
                 .put("since", new BsonDateTime(since))
                 .close()
                 .put("spec", index.definition().toDocument());

@@ -13,7 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.index.IndexWriter;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 
@@ -23,13 +23,13 @@ import java.util.List;
  * <pre>{ reIndex: name }  →  { nIndexesWas, nIndexes, indexes: [ … ] }</pre>
  */
 public final class ReIndexCommand extends DeclaredCommand<Namespace> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final IndexWriter indexWriter;
     private final ReplicaSet set;
 
-    public ReIndexCommand(Views views, IndexWriter indexWriter, ReplicaSet set) {
+    public ReIndexCommand(Snapshots snapshots, IndexWriter indexWriter, ReplicaSet set) {
         super(CatalogSpecs.RE_INDEX.withParser(ReIndexCommand::parseRequest));
-        this.views = views;
+        this.snapshots = snapshots;
         this.indexWriter = indexWriter;
         this.set = set;
     }
@@ -45,12 +45,13 @@ public final class ReIndexCommand extends DeclaredCommand<Namespace> {
             throw ILLEGAL_OPERATION.because(
                     "reIndex is only allowed on a single-member replica set. Drop and recreate the index instead.");
         }
-        CollectionEntry entry = views.catalog()
+        CollectionEntry entry = snapshots
+                .catalog()
                 .find(namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
         entry.checkIsCollection();
         indexWriter.rebuild(namespace, operation);
-        List<IndexEntry> now = views.catalog().get(namespace).indexes();
+        List<IndexEntry> now = snapshots.catalog().get(namespace).indexes();
         RawBuilder reply = new RawBuilder()
                 .put("nIndexesWas", entry.indexes().size())
                 .put("nIndexes", now.size())

@@ -12,7 +12,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.search.SearchIndexSelector;
@@ -23,7 +23,8 @@ import org.jspecify.annotations.NullMarked;
 
 /** Changes and lists the search indexes of a member's collections. Builds run in the background. */
 @NullMarked
-public record SearchIndexCommands(IntSupplier format, Views views, WriteChecks checks, CollectionWriter collections) {
+public record SearchIndexCommands(
+        IntSupplier format, Snapshots snapshots, WriteChecks checks, CollectionWriter collections) {
     public List<Command<?>> all() {
         return List.of(
                 CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run),
@@ -42,7 +43,8 @@ public record SearchIndexCommands(IntSupplier format, Views views, WriteChecks c
                     () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist.", namespace));
             entry.checkIsCollection();
             BsonDocument options = change.applyTo(entry.options());
-            DefinitionLimit.checkReplacement(views.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
+            DefinitionLimit.checkReplacement(
+                    snapshots.catalog(), RawDocument.of(entry.options()), RawDocument.of(options));
             unit.changes().catalog(new CatalogChange.SetOptions(entry.ident(), options));
             return true;
         });
@@ -55,7 +57,8 @@ public record SearchIndexCommands(IntSupplier format, Views views, WriteChecks c
         return opened.collection().stream()
                 .flatMap(collection -> collection.parsedOptions().searchIndexes().stream()
                         .filter(selector::selects)
-                        .map(index -> views.search().status(collection, index).toListing(index)))
+                        .map(index ->
+                                snapshots.search().status(collection, index).toListing(index)))
                 .toList();
     }
 }

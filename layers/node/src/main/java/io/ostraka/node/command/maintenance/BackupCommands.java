@@ -13,8 +13,8 @@ import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.replicaset.ReplicaSet;
@@ -47,15 +47,19 @@ public final class BackupCommands {
     private record LogRequest(UUID lease, long offset, long end) {}
 
     private final WriteUnits units;
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final ReplicaSet set;
     private final BackupCheckpoints checkpoints;
 
     public BackupCommands(
-            WriteUnits units, Views views, PlacementGuard guard, ReplicaSet set, BackupCheckpoints checkpoints) {
+            WriteUnits units,
+            Snapshots snapshots,
+            PlacementGuard guard,
+            ReplicaSet set,
+            BackupCheckpoints checkpoints) {
         this.units = units;
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.set = set;
         this.checkpoints = checkpoints;
@@ -124,8 +128,8 @@ public final class BackupCommands {
             return new BsonDocument();
         }
         checkpoints.keepAlive(request.id());
-        try (View view = views.open()) {
-            RedoLog log = RedoLog.load(view.store());
+        try (Snapshot snapshot = snapshots.open()) {
+            RedoLog log = RedoLog.load(snapshot.store());
             if (request.from() < 0 && log.retainedFrom(request.id()).isEmpty()) {
                 throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Replica set %s already has %d backup leases. Retry when one has ended.",
@@ -135,14 +139,14 @@ public final class BackupCommands {
                     .append(
                             "identity",
                             new BsonBinary(
-                                    view.catalog().get(Catalog.SET_CONFIG).uuid()))
-                    .append("from", new BsonInt64(requireLease(view, request.id())))
+                                    snapshot.catalog().get(Catalog.SET_CONFIG).uuid()))
+                    .append("from", new BsonInt64(requireLease(snapshot, request.id())))
                     .append("end", new BsonInt64(log.end()));
         }
     }
 
-    private long requireLease(View view, UUID lease) {
-        return RedoLog.load(view.store())
+    private long requireLease(Snapshot snapshot, UUID lease) {
+        return RedoLog.load(snapshot.store())
                 .retainedFrom(lease)
                 .orElseThrow(() -> ErrorCode.CURSOR_NOT_FOUND.because(
                         "Replica set %s no longer keeps the redo log for this backup: its lease was released, expired or exceeded its size limit",
@@ -154,8 +158,8 @@ public final class BackupCommands {
             checkpoints.release(request.lease());
             return new BsonDocument();
         }
-        try (View view = views.open()) {
-            var _ = requireLease(view, request.lease());
+        try (Snapshot snapshot = snapshots.open()) {
+            var _ = requireLease(snapshot, request.lease());
         }
         BsonArray files = new BsonArray();
         for (BackupCheckpoints.Entry file : checkpoints.create(request.lease())) {
@@ -166,15 +170,15 @@ public final class BackupCommands {
                     .append("size", new BsonInt64(file.size())));
         }
         // The checkpoint contains nothing later than a snapshot that is taken after it.
-        try (View view = views.open()) {
-            return new BsonDocument("time", new BsonTimestamp(view.time())).append("files", files);
+        try (Snapshot snapshot = snapshots.open()) {
+            return new BsonDocument("time", new BsonTimestamp(snapshot.time())).append("files", files);
         }
     }
 
     private RawDocument readLog(LogRequest request) {
-        try (View view = views.open()) {
-            var _ = requireLease(view, request.lease());
-            byte[] data = RedoLog.read(view.store(), request.offset(), request.end());
+        try (Snapshot snapshot = snapshots.open()) {
+            var _ = requireLease(snapshot, request.lease());
+            byte[] data = RedoLog.read(snapshot.store(), request.offset(), request.end());
             if (data.length == 0) {
                 throw ErrorCode.CURSOR_NOT_FOUND.because(
                         "The redo log of replica set %s has nothing at offset %d", set.name(), request.offset());

@@ -13,8 +13,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.CollectionSource;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexKeyRange;
 import java.security.MessageDigest;
@@ -45,13 +45,13 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
 
     record Request(String database, List<String> collections) {}
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Supplier<String> address;
     private final Clock clock;
 
-    public DbHashCommand(Views views, Supplier<String> address, Clock clock) {
+    public DbHashCommand(Snapshots snapshots, Supplier<String> address, Clock clock) {
         super(DiagnosticSpecs.DB_HASH.withParser(DbHashCommand::parseRequest));
-        this.views = views;
+        this.snapshots = snapshots;
         this.address = address;
         this.clock = clock;
     }
@@ -73,14 +73,14 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
         Map<String, CollectionEntry> hashed = new TreeMap<>();
         Map<String, String> digests = new TreeMap<>();
         MessageDigest all = md5();
-        try (View view = views.open()) {
-            view.catalog().ofDatabase(request.database).stream()
+        try (Snapshot snapshot = snapshots.open()) {
+            snapshot.catalog().ofDatabase(request.database).stream()
                     .filter(entry -> !entry.isView())
                     .filter(entry -> isMeant(request, entry.namespace()))
                     .sorted(Comparator.comparing(entry -> entry.namespace().collection()))
                     .forEach(entry -> hashed.put(entry.namespace().collection(), entry));
             hashed.forEach((name, entry) -> {
-                String digest = digest(view, entry, operation);
+                String digest = digest(snapshot, entry, operation);
                 digests.put(name, digest);
                 all.update(digest.getBytes(java.nio.charset.StandardCharsets.US_ASCII));
             });
@@ -107,9 +107,9 @@ public final class DbHashCommand extends DeclaredCommand<DbHashCommand.Request> 
                 && (request.collections.isEmpty() || request.collections.contains(namespace.collection()));
     }
 
-    private static String digest(View view, CollectionEntry entry, Operation operation) {
+    private static String digest(Snapshot snapshot, CollectionEntry entry, Operation operation) {
         MessageDigest digest = md5();
-        CollectionSource source = new CollectionSource(view, entry);
+        CollectionSource source = new CollectionSource(snapshot, entry);
         if (entry.capped().isPresent()) {
             try (Source.Walk<Source.Stored> records = source.records(false)) {
                 for (Source.Stored row = records.next(); row != null; row = records.next()) {

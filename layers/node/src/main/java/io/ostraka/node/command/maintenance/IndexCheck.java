@@ -6,7 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Rows;
 import java.nio.ByteBuffer;
@@ -26,7 +26,7 @@ final class IndexCheck {
 
     final Findings findings = new Findings();
 
-    private final View view;
+    private final Snapshot snapshot;
     private final ReadableCollection collection;
     private final IndexEntry index;
     private final RecordRanges ranges;
@@ -37,8 +37,8 @@ final class IndexCheck {
 
     private long entries;
 
-    IndexCheck(View view, ReadableCollection collection, IndexEntry index, RecordRanges ranges) {
-        this.view = view;
+    IndexCheck(Snapshot snapshot, ReadableCollection collection, IndexEntry index, RecordRanges ranges) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.index = index;
         this.ranges = ranges;
@@ -59,7 +59,7 @@ final class IndexCheck {
         index.checkReadable();
         byte[] previousKey = null;
         RecordId previous = null;
-        try (Rows rows = index.store().sequentialRows(view.store())) {
+        try (Rows rows = index.store().sequentialRows(snapshot.store())) {
             for (boolean on = rows.first(); on; on = rows.next()) {
                 byte[] entry = rows.key();
                 // Progress assumes one entry for each document.
@@ -95,8 +95,8 @@ final class IndexCheck {
             return Optional.ofNullable(holders.put(ANY_SHARD_KEY, id));
         }
         boolean perShardKey = index.definition().isId();
-        return view.document(collection, id)
-                .filter(document -> View.owns(collection, document))
+        return snapshot.document(collection, id)
+                .filter(document -> Snapshot.owns(collection, document))
                 .map(document ->
                         perShardKey ? ByteBuffer.wrap(ownership.get().key().keyOfStored(document)) : ANY_SHARD_KEY)
                 .map(scope -> holders.put(scope, id));

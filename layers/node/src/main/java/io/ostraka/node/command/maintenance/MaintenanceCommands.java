@@ -15,7 +15,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.disk.Compactor;
 import io.ostraka.node.lock.LockTables;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.WriteUnits;
 import java.util.List;
 import org.bson.BsonArray;
@@ -40,12 +40,12 @@ public final class MaintenanceCommands {
 
     private record Quorum(Namespace namespace, List<String> indexes) {}
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Compactor compactor;
     private final WriteUnits units;
 
-    public MaintenanceCommands(Views views, Compactor compactor, WriteUnits units) {
-        this.views = views;
+    public MaintenanceCommands(Snapshots snapshots, Compactor compactor, WriteUnits units) {
+        this.snapshots = snapshots;
         this.compactor = compactor;
         this.units = units;
     }
@@ -116,7 +116,8 @@ public final class MaintenanceCommands {
     }
 
     private BsonDocument checkBuilding(Quorum quorum) {
-        CollectionEntry collection = views.catalog()
+        CollectionEntry collection = snapshots
+                .catalog()
                 .find(quorum.namespace)
                 .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("Collection '%s' was not found.", quorum.namespace));
         List<String> building = collection.indexes().stream()

@@ -8,7 +8,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.index.Multikey;
@@ -26,7 +26,11 @@ import org.jspecify.annotations.NullMarked;
 final class RecordCheck {
     /** The inputs that all ranges share. */
     record Scope(
-            View view, ReadableCollection collection, List<IndexEntry> indexes, Indexer indexer, RecordRanges ranges) {}
+            Snapshot snapshot,
+            ReadableCollection collection,
+            List<IndexEntry> indexes,
+            Indexer indexer,
+            RecordRanges ranges) {}
 
     final Findings findings = new Findings();
 
@@ -55,7 +59,7 @@ final class RecordCheck {
 
     void run(ScanWorkers.Worker worker, Consumer<RawDocument> inspection) {
         RecordStore store = new RecordStore(scope.collection().ident());
-        try (Rows rows = store.sequentialRows(scope.view().store())) {
+        try (Rows rows = store.sequentialRows(scope.snapshot().store())) {
             for (boolean on = rows.seek(store.key(scope.ranges().start(range))); on; on = rows.next()) {
                 RecordId id = RecordStore.recordId(rows.key());
                 if (scope.ranges().find(id) != range) {
@@ -91,7 +95,7 @@ final class RecordCheck {
     private void add(RecordId id, RawDocument document) {
         DocumentSum one = DocumentSum.of(document);
         all = all.plus(one);
-        if (!View.owns(scope.collection(), document)) {
+        if (!Snapshot.owns(scope.collection(), document)) {
             unowned = unowned.plus(one);
         }
         for (int i = 0; i < hashes.length; i++) {
@@ -104,7 +108,7 @@ final class RecordCheck {
                 if (suspects.get(i)
                         && (index.isImplicit()
                                 ? !Arrays.equals(key.bytes(), id.orderKey())
-                                : scope.view().store().get(Family.INDEX, entry) == null)) {
+                                : scope.snapshot().store().get(Family.INDEX, entry) == null)) {
                     missing++;
                     findings.report(index, "record " + id + " has no entry in the index " + index.name());
                 }

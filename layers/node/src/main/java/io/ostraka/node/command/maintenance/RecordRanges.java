@@ -3,7 +3,7 @@ package io.ostraka.node.command.maintenance;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.layout.RecordsByNumber;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Collections;
 import java.util.List;
 import java.util.Set;
@@ -17,9 +17,9 @@ record RecordRanges(List<RecordId> starts) {
     private static final int MIN_WIDTH = 4_096;
 
     /** Evenly spaced numbers are a sample of the keys. A time series has no such sample. */
-    static RecordRanges of(View view, ReadableCollection collection) {
+    static RecordRanges of(Snapshot snapshot, ReadableCollection collection) {
         Set<RecordId> starts = new TreeSet<>(Set.of(RecordId.START));
-        try (RecordsByNumber numbers = view.stored(collection).byNumber().orElse(null)) {
+        try (RecordsByNumber numbers = snapshot.stored(collection).byNumber().orElse(null)) {
             if (numbers == null) {
                 return new RecordRanges(List.of(RecordId.START));
             }

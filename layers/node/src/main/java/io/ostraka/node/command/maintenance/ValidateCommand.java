@@ -59,7 +59,7 @@ public final class ValidateCommand extends DeclaredCommand<ValidateCommand.Reque
                             NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist to validate.", namespace));
             DocumentCompliance compliance =
                     new DocumentCompliance(entry, contexts.create(operation::checkAlive), request.checkBson());
-            Validation found = new Validation(opened.view(), entry, indexer, operation)
+            Validation found = new Validation(opened.snapshot(), entry, indexer, operation)
                     .inspecting(compliance)
                     .pacedBy(background)
                     .run();

@@ -11,7 +11,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.AccessMethod;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -20,17 +20,17 @@ import org.bson.BsonValue;
 
 /** {@code validateDBMetadata}: see {@link ValidateMetadataRequest}. */
 public final class ValidateMetadataCommand extends DeclaredCommand<ValidateMetadataRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
 
-    public ValidateMetadataCommand(Views views) {
+    public ValidateMetadataCommand(Snapshots snapshots) {
         super(DiagnosticSpecs.VALIDATE_DB_METADATA);
-        this.views = views;
+        this.snapshots = snapshots;
     }
 
     @Override
     public RawDocument run(ValidateMetadataRequest request, Operation operation) {
         BsonArray errors = new BsonArray();
-        for (CollectionEntry entry : views.catalog().all()) {
+        for (CollectionEntry entry : snapshots.catalog().all()) {
             boolean meant =
                     request.asked().map(entry.namespace().database()::equals).orElse(true)
                             && (request.collections().isEmpty()

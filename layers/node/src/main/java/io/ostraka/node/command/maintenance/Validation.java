@@ -10,8 +10,8 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.index.BulkLimits;
 import io.ostraka.node.layout.RecordsByNumber;
-import io.ostraka.node.view.ShownCollection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.VirtualSource;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.Filter;
@@ -31,7 +31,7 @@ import java.util.function.Consumer;
  */
 public final class Validation {
 
-    private final View view;
+    private final Snapshot snapshot;
     private final ReadableCollection collection;
     private final Indexer indexer;
     private final Operation operation;
@@ -47,8 +47,8 @@ public final class Validation {
     private long missing;
     private long extra;
 
-    public Validation(View view, ReadableCollection collection, Indexer indexer, Operation operation) {
-        this.view = view;
+    public Validation(Snapshot snapshot, ReadableCollection collection, Indexer indexer, Operation operation) {
+        this.snapshot = snapshot;
         this.collection = collection;
         this.indexer = indexer;
         this.operation = operation;
@@ -58,7 +58,7 @@ public final class Validation {
     /** Runs all checks. The accessors then return the findings. */
     public Validation run() {
         try {
-            view.shown(collection).ifPresentOrElse(this::scanGenerated, this::scan);
+            snapshot.shown(collection).ifPresentOrElse(this::scanGenerated, this::scan);
         } catch (StorageFailure e) {
             findings.report("Storage is damaged: " + e.getMessage());
             collectRecordFindings();
@@ -80,9 +80,9 @@ public final class Validation {
     }
 
     /** Reads a collection such as the oplog, whose documents are generated and which has no indexes or checksums. */
-    private void scanGenerated(ShownCollection generated) {
+    private void scanGenerated(VirtualSource generated) {
         try (Source.Walk<Source.Stored> walk =
-                generated.source(view, Filter.And.EVERYTHING).records(false)) {
+                generated.source(snapshot, Filter.And.EVERYTHING).records(false)) {
             for (Source.Stored stored = walk.next(); stored != null; stored = walk.next()) {
                 operation.checkAlive();
                 records++;
@@ -104,12 +104,12 @@ public final class Validation {
     }
 
     private void scan() {
-        Totals kept = view.totals(collection);
+        Totals kept = snapshot.totals(collection);
         List<IndexEntry> indexes = collection.indexes().stream()
                 .filter(index -> index.isReady() && !index.lacksArrayKeys())
                 .toList();
         RecordCheck.Scope scope =
-                new RecordCheck.Scope(view, collection, indexes, indexer, RecordRanges.of(view, collection));
+                new RecordCheck.Scope(snapshot, collection, indexes, indexer, RecordRanges.of(snapshot, collection));
         scanAll(scope, kept.documents());
         findMissingEntries(scope);
         collectRecordFindings();
@@ -136,7 +136,7 @@ public final class Validation {
         List<Consumer<ScanWorkers.Worker>> scans = new ArrayList<>();
         // An index is one long scan, so the indexes start first.
         for (IndexEntry index : scope.indexes()) {
-            IndexCheck check = new IndexCheck(view, collection, index, scope.ranges());
+            IndexCheck check = new IndexCheck(snapshot, collection, index, scope.ranges());
             indexChecks.add(check);
             scans.add(worker -> check.run(worker, documents));
         }
@@ -157,11 +157,11 @@ public final class Validation {
     }
 
     private boolean hasCurrentLocators() {
-        return collection.hasLocators() && !view.store().isLayered(collection.ident());
+        return collection.hasLocators() && !snapshot.store().isLayered(collection.ident());
     }
 
     private void scanLocators(ScanWorkers.Worker worker) {
-        try (RecordsByNumber numbers = view.stored(collection).byNumber().orElseThrow()) {
+        try (RecordsByNumber numbers = snapshot.stored(collection).byNumber().orElseThrow()) {
             for (Optional<RecordId> id = numbers.from(0); id.isPresent(); id = numbers.next()) {
                 worker.read(id.get().toByteArray().length, false);
                 locatorHashes += IndexCheck.hash(id.get().toByteArray());

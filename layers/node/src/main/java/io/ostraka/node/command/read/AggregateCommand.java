@@ -30,7 +30,7 @@ import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PipelinePlan;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.watch.ChangeStream;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
@@ -58,7 +58,7 @@ import org.bson.BsonDocument;
  * The planner runs the leading stages, so that they can use indexes.
  */
 public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final QueryContexts contexts;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
@@ -68,7 +68,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
 
     public AggregateCommand(
             SnapshotOpener reading,
-            Views views,
+            Snapshots snapshots,
             QueryContexts contexts,
             CursorRegistry cursors,
             Map<String, SourceStage> outside,
@@ -76,7 +76,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             PipelineOutput output) {
         super(CrudSpecs.AGGREGATE);
         this.reading = reading;
-        this.views = views;
+        this.snapshots = snapshots;
         this.contexts = contexts;
         this.output = output;
         this.cursors = cursors;
@@ -169,7 +169,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
 
-        ChangeStream stream = ChangeStream.open(views, watched, rest::apply, operation);
+        ChangeStream stream = ChangeStream.open(snapshots, watched, rest::apply, operation);
         return cursors.open(
                 reading.whileReplicating(stream),
                 request.namespace(),
@@ -184,7 +184,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         PreparedReads.await(
-                views,
+                snapshots,
                 PreparedReads.ANY_TIME,
                 ReadScope.of(each -> pipeline.readsOthers() || each.toString().equals(request.namespace())),
                 operation);
@@ -239,14 +239,14 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         }
         SnapshotOpener.Opened opened = open(request, pipeline, plain, operation);
         Catalog current = reading.currentCatalog();
-        RunContext context = ForeignReads.in(reading, operation, opened.view(), current, request.database(), plain);
+        RunContext context = ForeignReads.in(reading, operation, opened.snapshot(), current, request.database(), plain);
         try {
             if (pipeline.readsOthers()) {
-                ForeignReads.checkColocated(request, pipeline, opened.view(), current, operation);
+                ForeignReads.checkColocated(request, pipeline, opened.snapshot(), current, operation);
             }
             boolean joinsOnKey = pipeline.readsOthers()
                     && operation.options().shardVersion().isPresent()
-                    && opened.view()
+                    && opened.snapshot()
                             .catalog()
                             .find(request.namespace())
                             .flatMap(CollectionEntry::ownership)
@@ -275,7 +275,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     static SnapshotOpener.Opened open(
             SnapshotOpener reading, AggregateRequest request, boolean readsOthers, Operation operation) {
         if (request.collection().isEmpty()) {
-            return new SnapshotOpener.Opened(reading.view(operation, ReadScope.of(_ -> readsOthers)), Optional.empty());
+            return new SnapshotOpener.Opened(
+                    reading.snapshot(operation, ReadScope.of(_ -> readsOthers)), Optional.empty());
         }
         Namespace namespace =
                 new Namespace(request.database(), request.collection().get());
@@ -301,16 +302,16 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
         Optional<PipelinePlan> special = opened.collection()
-                .flatMap(collection -> PipelinePlan.of(opened.view(), collection, selection, pushdown.rest()));
+                .flatMap(collection -> PipelinePlan.of(opened.snapshot(), collection, selection, pushdown.rest()));
         if (special.isPresent()) {
             CollectionSource source =
-                    new CollectionSource(opened.view(), opened.collection().orElseThrow());
+                    new CollectionSource(opened.snapshot(), opened.collection().orElseThrow());
             return special.get()
                     .rest()
                     .open(Execution.open(special.get().plan(), source, context).documents(), context);
         }
         DocumentStream documents = opened.collection()
-                .map(collection -> selection.open(opened.view(), collection))
+                .map(collection -> selection.open(opened.snapshot(), collection))
                 .map(Execution::documents)
                 .orElseGet(() -> DocumentStream.of(List.of()));
         return pushdown.rest().open(documents, context);

@@ -71,11 +71,11 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
             SnapshotOpener.Opened opened, ReadableCollection collection, FindQuery query, Operation operation) {
         if (query.filter().isEverything()
                 && query.hint().isEmpty()
-                && opened.view().hasExactTotals()) {
-            return opened.view().totals(collection).owned();
+                && opened.snapshot().hasExactTotals()) {
+            return opened.snapshot().totals(collection).owned();
         }
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
-        try (Execution execution = selection.open(opened.view(), collection)) {
+        try (Execution execution = selection.open(opened.snapshot(), collection)) {
             return execution.count();
         }
     }

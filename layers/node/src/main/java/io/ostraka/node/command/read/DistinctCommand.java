@@ -67,7 +67,7 @@ public final class DistinctCommand extends DeclaredCommand<DistinctRequest> {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace, ReadScope.of(namespace, selection))) {
             if (opened.collection().isPresent()) {
                 try (Execution execution = selection.openDistinct(
-                        opened.view(), opened.collection().get(), FieldPath.of(request.key()))) {
+                        opened.snapshot(), opened.collection().get(), FieldPath.of(request.key()))) {
                     for (Row row = execution.next(); row != null; row = execution.next()) {
                         values.add(row.document());
                     }

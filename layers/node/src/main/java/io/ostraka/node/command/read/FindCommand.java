@@ -19,8 +19,8 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.member.QueryContexts;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
@@ -36,7 +36,7 @@ import java.util.Optional;
  * A cursor reads one snapshot unless it is tailable.
  */
 public final class FindCommand extends DeclaredCommand<FindRequest> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final QueryContexts contexts;
     private final SnapshotOpener reading;
     private final CursorRegistry cursors;
@@ -44,13 +44,13 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
 
     public FindCommand(
             SnapshotOpener reading,
-            Views views,
+            Snapshots snapshots,
             QueryContexts contexts,
             CursorRegistry cursors,
             AggregateCommand aggregate) {
         super(CrudSpecs.FIND);
         this.reading = reading;
-        this.views = views;
+        this.snapshots = snapshots;
         this.contexts = contexts;
         this.aggregate = aggregate;
         this.cursors = cursors;
@@ -81,7 +81,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         DocumentCursor cursor;
         try {
             DocumentStream documents = opened.collection()
-                    .map(collection -> documents(request, selection, opened.view(), collection))
+                    .map(collection -> documents(request, selection, opened.snapshot(), collection))
                     .orElseGet(() -> DocumentStream.of(List.of()));
             cursor = new DocumentCursor(documents, opened, puller);
         } catch (RuntimeException e) {
@@ -92,11 +92,11 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
     }
 
     private static DocumentStream documents(
-            FindRequest request, Selection selection, View view, ReadableCollection collection) {
+            FindRequest request, Selection selection, Snapshot snapshot, ReadableCollection collection) {
         if (request.returnKey()) {
-            return selection.openForKeys(view, collection).keys();
+            return selection.openForKeys(snapshot, collection).keys();
         }
-        Execution execution = selection.open(view, collection);
+        Execution execution = selection.open(snapshot, collection);
         return request.showRecordId() ? execution.withRecordIds() : execution.documents();
     }
 
@@ -121,7 +121,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         }
         Selection all = new Selection(selection.query().skipping(0).limited(0), selection.test(), selection.context());
         return reading.whileReplicating(new TailableCursor(
-                views,
+                snapshots,
                 collection,
                 new TailableCursor.Words(
                         all, request.showRecordId(), request.awaitData(), request.skip(), request.limit()),
@@ -147,8 +147,9 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
                 return Optional.empty();
             }
             BatchReply batch = BatchReply.first(request.namespace(), 1);
-            List<RawDocument> found =
-                    collection.map(entry -> point.find(opened.view(), entry)).orElse(List.of());
+            List<RawDocument> found = collection
+                    .map(entry -> point.find(opened.snapshot(), entry))
+                    .orElse(List.of());
             if (found.size() > 1) {
                 return Optional.empty();
             }

@@ -14,7 +14,7 @@ import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.Selection;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.KeyJoins;
@@ -34,7 +34,7 @@ import org.bson.BsonDocument;
  * because an earlier one may show what the user can no longer read.
  */
 public final class ForeignReads implements ForeignCollections {
-    private final View view;
+    private final Snapshot snapshot;
     private final Catalog current;
     private final String database;
     private final RunContext context;
@@ -43,7 +43,7 @@ public final class ForeignReads implements ForeignCollections {
     private final Operation operation;
 
     private ForeignReads(
-            View view,
+            Snapshot snapshot,
             Catalog current,
             String database,
             RunContext context,
@@ -52,7 +52,7 @@ public final class ForeignReads implements ForeignCollections {
         this.opener = opener;
         this.operation = operation;
         this.permit = operation.client().permit();
-        this.view = view;
+        this.snapshot = snapshot;
         this.current = current;
         this.database = database;
         this.context = context;
@@ -62,27 +62,27 @@ public final class ForeignReads implements ForeignCollections {
     public static RunContext in(
             SnapshotOpener opener,
             Operation operation,
-            View view,
+            Snapshot snapshot,
             Catalog current,
             String database,
             RunContext context) {
-        return context.with(new ForeignReads(view, current, database, context, opener, operation));
+        return context.with(new ForeignReads(snapshot, current, database, context, opener, operation));
     }
 
     /** Refuses a router's pipeline unless this shard holds all foreign documents that it can join. */
     static void checkColocated(
-            AggregateRequest request, Pipeline pipeline, View view, Catalog current, Operation operation) {
+            AggregateRequest request, Pipeline pipeline, Snapshot snapshot, Catalog current, Operation operation) {
         if (operation.options().shardVersion().isEmpty()) {
             return;
         }
         Optional<Ownership> source = pipeline.readsOthers()
-                ? view.catalog().find(request.namespace()).flatMap(CollectionEntry::ownership)
+                ? snapshot.catalog().find(request.namespace()).flatMap(CollectionEntry::ownership)
                 : Optional.empty();
         if (source.isPresent()) {
             KeyJoins joins = KeyJoins.of(
                     pipeline,
                     source.get().key(),
-                    join -> view.find(new Namespace(request.database(), join.collection()))
+                    join -> snapshot.find(new Namespace(request.database(), join.collection()))
                             .filter(entry -> !isView(current, entry.namespace()))
                             .flatMap(CollectionEntry::ownership)
                             .filter(foreign -> holdsMatches(source.get(), join, foreign))
@@ -97,7 +97,7 @@ public final class ForeignReads implements ForeignCollections {
         for (String name : Pipeline.collectionsNamed(request.pipeline())) {
             Namespace foreign = new Namespace(request.database(), name);
             if (isView(current, foreign)
-                    || view.readable(foreign)
+                    || snapshot.readable(foreign)
                             .filter(entry ->
                                     !entry.isView() && entry.ownership().isEmpty())
                             .isEmpty()) {
@@ -138,7 +138,7 @@ public final class ForeignReads implements ForeignCollections {
         }
         Namespace source = shown.map(ResolvedView::source).orElseGet(() -> new Namespace(database, collection.get()));
         permit.check(source);
-        Optional<ReadableCollection> stored = view.readable(source).filter(entry -> !entry.isView());
+        Optional<ReadableCollection> stored = snapshot.readable(source).filter(entry -> !entry.isView());
         if (pipeline.search().isPresent()) {
             DocumentStream found = opener.search(stored, pipeline.search().get(), own, operation);
             return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own);
@@ -156,7 +156,7 @@ public final class ForeignReads implements ForeignCollections {
                 context.collation(),
                 pushdown.told());
         Selection selection = Selection.of(query, own);
-        DocumentStream documents = stored.map(entry -> selection.open(view, entry))
+        DocumentStream documents = stored.map(entry -> selection.open(snapshot, entry))
                 .map(Execution::documents)
                 .orElseGet(() -> DocumentStream.of(List.of()));
         return ChargedStream.ofPipeline(pushdown.rest().open(documents, own), all, let, own);

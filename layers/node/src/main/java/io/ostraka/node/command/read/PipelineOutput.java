@@ -17,7 +17,7 @@ import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.command.write.InsertCommand;
 import io.ostraka.node.command.write.UpdateCommand;
 import io.ostraka.node.member.QueryContexts;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.output.OutputDestination;
 import io.ostraka.query.output.OutputWriter;
@@ -35,7 +35,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class PipelineOutput implements OutputDestination {
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final CollectionWriter collectionWriter;
     private final QueryContexts contexts;
 
@@ -45,14 +45,14 @@ public final class PipelineOutput implements OutputDestination {
     private final UpdateCommand update;
 
     public PipelineOutput(
-            Views views,
+            Snapshots snapshots,
             CollectionWriter collectionWriter,
             QueryContexts contexts,
             Ids ids,
             CreateCommand create,
             InsertCommand insert,
             UpdateCommand update) {
-        this.views = views;
+        this.snapshots = snapshots;
         this.collectionWriter = collectionWriter;
         this.contexts = contexts;
 
@@ -70,7 +70,7 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public Optional<BsonDocument> options(Namespace namespace, Operation operation) {
-        return views.catalog().find(namespace).map(CollectionEntry::options);
+        return snapshots.catalog().find(namespace).map(CollectionEntry::options);
     }
 
     @Override
@@ -117,7 +117,7 @@ public final class PipelineOutput implements OutputDestination {
 
     @Override
     public boolean hasUniqueIndex(Namespace target, Set<FieldPath> fields, Operation operation) {
-        return views.catalog().find(target).stream()
+        return snapshots.catalog().find(target).stream()
                 .flatMap(entry -> entry.indexes().stream())
                 .anyMatch(index -> isUniqueOn(index, fields));
     }

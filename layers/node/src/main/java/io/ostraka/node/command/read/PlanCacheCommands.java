@@ -13,7 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FindQueryParser;
 import io.ostraka.node.command.support.SnapshotOpener;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.plan.FindQuery;
@@ -48,14 +48,14 @@ public final class PlanCacheCommands {
         RawDocument run(PlanCacheRequest request, ReadableCollection collection);
     }
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Supplier<String> address;
     private final PlanCache plans;
 
-    public PlanCacheCommands(Views views, Supplier<String> address) {
-        this.views = views;
+    public PlanCacheCommands(Snapshots snapshots, Supplier<String> address) {
+        this.snapshots = snapshots;
         this.address = address;
-        plans = views.plans();
+        plans = snapshots.plans();
     }
 
     public List<Command<?>> all() {
@@ -168,7 +168,8 @@ public final class PlanCacheCommands {
     }
 
     private Command<?> command(CommandSpec<PlanCacheRequest> spec, Rule rule, RawDocument withoutCollection) {
-        return spec.handleRaw((request, _) -> views.catalog()
+        return spec.handleRaw((request, _) -> snapshots
+                .catalog()
                 .find(new Namespace(request.database(), request.collection()))
                 .map(collection -> rule.run(request, collection))
                 .orElse(withoutCollection));

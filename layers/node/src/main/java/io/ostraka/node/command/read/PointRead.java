@@ -7,7 +7,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonType;
@@ -49,8 +49,8 @@ record PointRead(KeyString key, boolean text) {
     }
 
     /** Returns the owned matches. There can be several if migrations brought equal {@code _id} values together. */
-    List<RawDocument> find(View view, ReadableCollection collection) {
-        return Lookup.allPlanned(view, collection, key).stream()
+    List<RawDocument> find(Snapshot snapshot, ReadableCollection collection) {
+        return Lookup.allPlanned(snapshot, collection, key).stream()
                 .map(StoredRecord::document)
                 .toList();
     }

@@ -90,7 +90,7 @@ public final class QueryExplainer {
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
             Optional<PlanNode> scan =
-                    opened.collection().flatMap(entry -> selection.distinct(opened.view(), entry, path));
+                    opened.collection().flatMap(entry -> selection.distinct(opened.snapshot(), entry, path));
             BsonDocument shown = new BsonDocument("explainVersion", new BsonString("1"));
             shown.putAll(
                     scan.isPresent()
@@ -132,7 +132,7 @@ public final class QueryExplainer {
         try (SnapshotOpener.Opened opened =
                 AggregateCommand.open(reading, request, pipeline.readsOthers(), operation)) {
             Catalog current = reading.currentCatalog();
-            ForeignReads.checkColocated(request, pipeline, opened.view(), current, operation);
+            ForeignReads.checkColocated(request, pipeline, opened.snapshot(), current, operation);
             Pipeline.Pushdown pushdown = pipeline.pushdown(CollectionSource.definitions(opened.collection()));
             FindQuery query =
                     AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));
@@ -144,7 +144,7 @@ public final class QueryExplainer {
             RunContext context = ForeignReads.in(
                     reading,
                     operation,
-                    opened.view(),
+                    opened.snapshot(),
                     current,
                     request.database(),
                     reading.context(operation).with(query.collation()));
@@ -152,7 +152,7 @@ public final class QueryExplainer {
             Optional<PipelinePlan> special = opened.collection()
                     .filter(_ ->
                             !pipeline.hasOwnDocuments() && pipeline.search().isEmpty())
-                    .flatMap(entry -> PipelinePlan.of(opened.view(), entry, selection, pushdown.rest()));
+                    .flatMap(entry -> PipelinePlan.of(opened.snapshot(), entry, selection, pushdown.rest()));
             Pipeline rest = special.map(PipelinePlan::rest).orElse(pushdown.rest());
             CountedPipeline counted = new CountedPipeline(rest.withoutWriter(), clock::nanos);
             BsonArray stages = new BsonArray();
@@ -167,7 +167,7 @@ public final class QueryExplainer {
                 PlanConsumer use = execution -> counted.run(execution.documents(), context);
                 Optional<PlanChoice> choice = opened.collection()
                         .map(entry -> special.map(chosen -> PlanChoice.only(chosen.plan()))
-                                .orElseGet(() -> selection.chooseByTrial(opened.view(), entry)));
+                                .orElseGet(() -> selection.chooseByTrial(opened.snapshot(), entry)));
                 stages.add(new BsonDocument("$cursor", parts(opened, namespace, selection, choice, use, verbosity)));
             }
             if (verbosity == QUERY_PLANNER || pipeline.hasOwnDocuments()) {
@@ -189,7 +189,8 @@ public final class QueryExplainer {
             Verbosity verbosity,
             Operation operation) {
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
-        Optional<PlanChoice> choice = opened.collection().map(entry -> selection.chooseByTrial(opened.view(), entry));
+        Optional<PlanChoice> choice =
+                opened.collection().map(entry -> selection.chooseByTrial(opened.snapshot(), entry));
         return parts(opened, namespace, selection, choice, use, verbosity);
     }
 
@@ -229,7 +230,7 @@ public final class QueryExplainer {
                         new BsonString(QueryShape.of(query).hash()))
                 .append("planCacheKey", new BsonString(QueryShape.of(query).hash()));
         Set<PlanningLimit> reached = collection
-                .map(entry -> selection.limitsReached(opened.view(), entry))
+                .map(entry -> selection.limitsReached(opened.snapshot(), entry))
                 .orElse(Set.of());
         for (PlanningLimit limit : PlanningLimit.values()) {
             planner.put(limit.explainField(), BsonBoolean.valueOf(reached.contains(limit)));
@@ -256,7 +257,7 @@ public final class QueryExplainer {
             plans.addAll(choice.get().rejected());
             Trial.Outcome outcome = Trial.of(
                     plans,
-                    new CollectionSource(opened.view(), opened.collection().orElseThrow()),
+                    new CollectionSource(opened.snapshot(), opened.collection().orElseThrow()),
                     selection.context());
             all.add(outcome.best().counters().ofTrial());
             outcome.others().forEach(score -> all.add(score.counters().ofTrial()));
@@ -273,7 +274,7 @@ public final class QueryExplainer {
         long started = clock.nanos();
         try (Execution execution = Execution.open(
                 plan,
-                new CollectionSource(opened.view(), collection),
+                new CollectionSource(opened.snapshot(), collection),
                 selection.context(),
                 selection.query().metadata())) {
             execution.counters().startTiming(clock::nanos);

@@ -8,9 +8,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.DocumentCursor;
 import io.ostraka.node.view.Selection;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.Tail;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
 import io.ostraka.node.watch.Awaiting;
 import io.ostraka.query.run.DocumentStream;
 
@@ -19,7 +19,7 @@ import io.ostraka.query.run.DocumentStream;
  * waits for {@code maxTimeMS}, or one second. A cursor on an empty collection closes immediately.
  */
 final class TailableCursor implements OpenCursor {
-    private final Views views;
+    private final Snapshots snapshots;
     private final Tail tail;
     private final Words words;
     private final DocumentCursor.Puller puller;
@@ -37,8 +37,8 @@ final class TailableCursor implements OpenCursor {
     record Words(Selection selection, boolean recordIds, boolean awaits, long skip, long limit) {}
 
     /** Creates a cursor. The selection must have been created with {@code puller}. */
-    TailableCursor(Views views, ReadableCollection collection, Words words, DocumentCursor.Puller puller) {
-        this.views = views;
+    TailableCursor(Snapshots snapshots, ReadableCollection collection, Words words, DocumentCursor.Puller puller) {
+        this.snapshots = snapshots;
         this.words = words;
         this.puller = puller;
         tail = new Tail(collection);
@@ -60,7 +60,7 @@ final class TailableCursor implements OpenCursor {
             if (isOver() || !full && !tail.hasBegun()) {
                 return true;
             }
-            if (full || batch.count() > 0 || !mayWait || !Awaiting.changeAfter(seen, views, until, operation)) {
+            if (full || batch.count() > 0 || !mayWait || !Awaiting.changeAfter(seen, snapshots, until, operation)) {
                 return false;
             }
         }
@@ -76,12 +76,12 @@ final class TailableCursor implements OpenCursor {
             kept = null;
             returned++;
         }
-        try (View view = views.open()) {
-            ReadableCollection now = tail.present(view);
+        try (Snapshot snapshot = snapshots.open()) {
+            ReadableCollection now = tail.present(snapshot);
             if (batch.isFull() || kept != null) {
-                return view.time();
+                return snapshot.time();
             }
-            try (DocumentStream documents = open(view, now)) {
+            try (DocumentStream documents = open(snapshot, now)) {
                 while (!batch.isFull() && !isOver()) {
                     RawDocument next = documents.next();
                     if (next == null) {
@@ -97,13 +97,14 @@ final class TailableCursor implements OpenCursor {
                     }
                 }
             }
-            return view.time();
+            return snapshot.time();
         }
     }
 
-    private DocumentStream open(View view, ReadableCollection now) {
+    private DocumentStream open(Snapshot snapshot, ReadableCollection now) {
         var execution = words.selection()
-                .openNatural(tail.source(view, now, words.selection().query().filter()), now);
+                .openNatural(
+                        tail.source(snapshot, now, words.selection().query().filter()), now);
         return words.recordIds() ? execution.withRecordIds() : execution.documents();
     }
 

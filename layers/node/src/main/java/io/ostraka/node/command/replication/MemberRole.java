@@ -1,7 +1,7 @@
 package io.ostraka.node.command.replication;
 
 import io.ostraka.command.admin.Role;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replicaset.ReplicaSetConfig;
@@ -20,11 +20,11 @@ import org.bson.types.ObjectId;
 
 /** A replica set member's fields in {@code hello}. */
 public final class MemberRole implements Role {
-    private final Views views;
+    private final Snapshots snapshots;
     private final ReplicaSet set;
 
-    public MemberRole(Views views, ReplicaSet set) {
-        this.views = views;
+    public MemberRole(Snapshots snapshots, ReplicaSet set) {
+        this.snapshots = snapshots;
         this.set = set;
     }
 
@@ -90,12 +90,13 @@ public final class MemberRole implements Role {
 
     /** Increases with the term, as drivers require. */
     private BsonObjectId electionId() {
-        return new BsonObjectId(new ObjectId(String.format(java.util.Locale.ROOT, "7fffffff%016x", views.term())));
+        return new BsonObjectId(new ObjectId(String.format(java.util.Locale.ROOT, "7fffffff%016x", snapshots.term())));
     }
 
     private BsonDocument lastWrite() {
-        BsonDocument position = opTime(views, set);
-        BsonDateTime date = new BsonDateTime(Integer.toUnsignedLong(new BsonTimestamp(views.time()).getTime()) * 1000);
+        BsonDocument position = opTime(snapshots, set);
+        BsonDateTime date =
+                new BsonDateTime(Integer.toUnsignedLong(new BsonTimestamp(snapshots.time()).getTime()) * 1000);
         return new BsonDocument("opTime", position)
                 .append("lastWriteDate", date)
                 .append("majorityOpTime", position)
@@ -103,7 +104,7 @@ public final class MemberRole implements Role {
     }
 
     /** Returns the last applied optime. */
-    static BsonDocument opTime(Views views, ReplicaSet set) {
-        return new BsonDocument("ts", new BsonTimestamp(views.time())).append("t", new BsonInt64(views.term()));
+    static BsonDocument opTime(Snapshots snapshots, ReplicaSet set) {
+        return new BsonDocument("ts", new BsonTimestamp(snapshots.time())).append("t", new BsonInt64(snapshots.term()));
     }
 }

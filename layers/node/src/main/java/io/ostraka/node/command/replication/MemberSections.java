@@ -4,7 +4,7 @@ import io.ostraka.core.file.Volume;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.member.Member;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
@@ -37,7 +37,7 @@ public final class MemberSections {
         sections.put("opcountersRepl", () -> member.rowCounters().toBson());
         sections.put("transactions", () -> transactions(member));
         sections.put("storageEngine", MemberSections::engine);
-        sections.put("catalogStats", () -> catalog(member.views().catalog()));
+        sections.put("catalogStats", () -> catalog(member.snapshots().catalog()));
         sections.put("rocksdb", () -> rocksdb(member));
         sections.put(
                 "raft",
@@ -55,7 +55,7 @@ public final class MemberSections {
     }
 
     private static BsonDocument repl(Member member) {
-        MemberRole role = new MemberRole(member.views(), member.set());
+        MemberRole role = new MemberRole(member.snapshots(), member.set());
         BsonDocument repl = new BsonDocument("isWritablePrimary", BsonBoolean.valueOf(role.isWritable()))
                 .append("ismaster", BsonBoolean.valueOf(role.isWritable())); // mongostat looks for it
         repl.putAll(role.helloFields());
@@ -63,7 +63,7 @@ public final class MemberSections {
     }
 
     private static BsonDocument transactions(Member member) {
-        try (View now = member.view()) {
+        try (Snapshot now = member.snapshot()) {
             return member.transactions().shown(now);
         }
     }

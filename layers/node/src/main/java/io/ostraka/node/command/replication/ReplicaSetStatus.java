@@ -7,7 +7,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.MemberDisks;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.ReplicaSet;
@@ -28,12 +28,12 @@ import org.bson.BsonTimestamp;
 
 /** Implements {@code replSetGetStatus} by querying the other members. */
 public final class ReplicaSetStatus {
-    private final Views views;
+    private final Snapshots snapshots;
     private final Clock clock;
     private final ReplicaSet set;
 
-    public ReplicaSetStatus(Views views, ReplicaSet set, Clock clock) {
-        this.views = views;
+    public ReplicaSetStatus(Snapshots snapshots, ReplicaSet set, Clock clock) {
+        this.snapshots = snapshots;
         this.set = set;
         this.clock = clock;
     }
@@ -62,8 +62,8 @@ public final class ReplicaSetStatus {
         }
         int voters = (int)
                 config.members().stream().filter(ReplicaSetConfig.Member::votes).count();
-        BsonDocument opTime = MemberRole.opTime(views, set);
-        BsonDateTime last = date(views.time());
+        BsonDocument opTime = MemberRole.opTime(snapshots, set);
+        BsonDateTime last = date(snapshots.time());
         return new BsonDocument("set", new BsonString(set.name()))
                 .append("date", new BsonDateTime(clock.wallMillis()))
                 .append("myState", new BsonInt32(set.state().number()))
@@ -110,18 +110,18 @@ public final class ReplicaSetStatus {
         MemberState state = set.state();
         BsonDocument row = row(self, state, 1)
                 .append("uptime", new BsonInt64(set.uptimeSeconds()))
-                .append("optime", MemberRole.opTime(views, set))
-                .append("optimeDate", date(views.time()))
-                .append("optimeWritten", MemberRole.opTime(views, set))
-                .append("optimeWrittenDate", date(views.time()))
-                .append("lastAppliedWallTime", date(views.time()))
-                .append("lastDurableWallTime", date(views.time()))
-                .append("lastWrittenWallTime", date(views.time()))
+                .append("optime", MemberRole.opTime(snapshots, set))
+                .append("optimeDate", date(snapshots.time()))
+                .append("optimeWritten", MemberRole.opTime(snapshots, set))
+                .append("optimeWrittenDate", date(snapshots.time()))
+                .append("lastAppliedWallTime", date(snapshots.time()))
+                .append("lastDurableWallTime", date(snapshots.time()))
+                .append("lastWrittenWallTime", date(snapshots.time()))
                 .append("syncSourceHost", new BsonString(syncSource()))
                 .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
                 .append("infoMessage", infoMessage(MemberDisks.isPaused(set)));
         if (state == MemberState.PRIMARY) {
-            BsonTimestamp elected = set.elected().orElseGet(() -> new BsonTimestamp(views.time()));
+            BsonTimestamp elected = set.elected().orElseGet(() -> new BsonTimestamp(snapshots.time()));
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
         }
         if (set.maintained() > 0) {

@@ -57,7 +57,7 @@ public final class CollStatsCommand extends DeclaredCommand<CollStatsCommand.Req
     public RawDocument run(Request request, Operation operation) {
         try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace())) {
             RawBuilder reply = new RawBuilder().put("ns", request.namespace().toString());
-            stats.put(reply, opened.view(), opened.collection(), request.scale());
+            stats.put(reply, opened.snapshot(), opened.collection(), request.scale());
             return reply.build();
         }
     }

@@ -13,8 +13,8 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.view.CollectionScans;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.value.Values;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
@@ -32,13 +32,13 @@ import org.bson.BsonString;
 public final class CollectionStats {
     private static final List<String> OPTIONS = List.of("latencyStats", "storageStats", "count", "queryExecStats");
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Engine engine;
     private final Supplier<String> address;
     private final Clock clock;
 
-    public CollectionStats(Views views, Engine engine, Supplier<String> address, Clock clock) {
-        this.views = views;
+    public CollectionStats(Snapshots snapshots, Engine engine, Supplier<String> address, Clock clock) {
+        this.snapshots = snapshots;
         this.engine = engine;
         this.address = address;
         this.clock = clock;
@@ -47,8 +47,8 @@ public final class CollectionStats {
     /**
      * Adds the fields shared by {@code storageStats} and {@code collStats}; they are zero for a missing collection.
      */
-    public void put(RawBuilder row, View view, Optional<ReadableCollection> collection, int scale) {
-        Totals totals = collection.map(view::totals).orElse(Totals.ZERO);
+    public void put(RawBuilder row, Snapshot snapshot, Optional<ReadableCollection> collection, int scale) {
+        Totals totals = collection.map(snapshot::totals).orElse(Totals.ZERO);
         long average = totals.owned() > 0
                 ? totals.ownedBytes() / totals.owned()
                 : totals.unownedBytes() / Math.max(1, totals.unowned());
@@ -125,18 +125,18 @@ public final class CollectionStats {
         if (options.get("storageStats") instanceof BsonDocument wanted) {
             int scale = wanted.containsKey("scale") ? CollStatsCommand.scale(wanted.get("scale")) : 1;
             row.openDocument("storageStats");
-            put(row, opened.view(), opened.collection(), scale);
+            put(row, opened.snapshot(), opened.collection(), scale);
             row.close();
         }
         if (options.containsKey("count")) {
             row.put(
                     "count",
                     Values.integer(opened.collection()
-                            .map(entry -> opened.view().totals(entry).owned())
+                            .map(entry -> opened.snapshot().totals(entry).owned())
                             .orElse(0L)));
         }
         if (options.containsKey("queryExecStats")) {
-            CollectionScans scans = views.scans();
+            CollectionScans scans = snapshots.scans();
             Optional<Integer> ident = opened.collection().map(ReadableCollection::ident);
             row.openDocument("queryExecStats")
                     .openDocument("collectionScans")

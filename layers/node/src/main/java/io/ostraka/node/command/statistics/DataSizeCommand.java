@@ -16,7 +16,7 @@ import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.layout.RecordCursor;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.Arrays;
 import java.util.Optional;
 
@@ -69,7 +69,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
         long started = clock.nanos();
         try (SnapshotOpener.Opened opened = reading.open(operation, request.namespace())) {
             Sum sum = new Sum(request);
-            opened.collection().ifPresent(entry -> sum.add(opened.view(), entry, operation));
+            opened.collection().ifPresent(entry -> sum.add(opened.snapshot(), entry, operation));
             RawBuilder reply = new RawBuilder()
                     .put("estimate", request.estimate())
                     .put("size", sum.bytes)
@@ -91,8 +91,8 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
             this.request = request;
         }
 
-        void add(View view, ReadableCollection collection, Operation operation) {
-            Totals totals = view.totals(collection);
+        void add(Snapshot snapshot, ReadableCollection collection, Operation operation) {
+            Totals totals = snapshot.totals(collection);
             if (request.min.isEmpty()) {
                 bytes = totals.ownedBytes();
                 documents = totals.owned();
@@ -108,8 +108,9 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
                 return;
             }
             long average = totals.documents() == 0 ? 0 : totals.bytes() / totals.documents();
-            try (RecordCursor records =
-                    view.stored(collection).requireShardKeyIndex(key).scan(new KeyRange(low, high), Optional.empty())) {
+            try (RecordCursor records = snapshot.stored(collection)
+                    .requireShardKeyIndex(key)
+                    .scan(new KeyRange(low, high), Optional.empty())) {
                 while (!reached && records.next()) {
                     operation.checkAlive();
                     add(collection, records, average);
@@ -122,7 +123,7 @@ public final class DataSizeCommand extends DeclaredCommand<DataSizeCommand.Reque
                 bytes += average;
             } else {
                 RawDocument document = records.document();
-                if (!View.owns(collection, document)) {
+                if (!Snapshot.owns(collection, document)) {
                     return;
                 }
                 bytes += document.size();

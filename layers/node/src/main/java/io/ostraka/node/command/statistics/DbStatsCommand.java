@@ -10,8 +10,8 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,9 +47,9 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
 
         BsonDocument count(List<CollectionEntry> all) {
             List<CollectionEntry> here = all.stream().filter(this::has).toList();
-            long views = here.stream().filter(CollectionEntry::isView).count();
-            return new BsonDocument("collections", new BsonInt64(here.size() - views))
-                    .append("views", new BsonInt64(views))
+            long snapshots = here.stream().filter(CollectionEntry::isView).count();
+            return new BsonDocument("collections", new BsonInt64(here.size() - snapshots))
+                    .append("views", new BsonInt64(snapshots))
                     .append(
                             "indexes",
                             new BsonInt64(here.stream()
@@ -60,14 +60,14 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
 
     private static final List<String> FREE = List.of("freeStorageSize", "indexFreeStorageSize", "totalFreeStorageSize");
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final Supplier<Volume> diskUsage;
     private final CollectionStats stats;
 
-    public DbStatsCommand(CollectionStats stats, Views views, Supplier<Volume> diskUsage) {
+    public DbStatsCommand(CollectionStats stats, Snapshots snapshots, Supplier<Volume> diskUsage) {
         super(DiagnosticSpecs.DB_STATS.withParser(DbStatsCommand::parseRequest));
         this.stats = stats;
-        this.views = views;
+        this.snapshots = snapshots;
         this.diskUsage = diskUsage;
     }
 
@@ -86,16 +86,16 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
         long storage = 0;
         long indexes = 0;
         long indexBytes = 0;
-        long views;
+        long snapshots;
         List<CollectionEntry> collections;
         Optional<BsonDocument> counted;
-        try (View view = this.views.open()) {
-            collections = view.catalog().ofDatabase(request.database());
+        try (Snapshot snapshot = this.snapshots.open()) {
+            collections = snapshot.catalog().ofDatabase(request.database());
             counted = request.counted().map(which -> which.count(collections));
-            views = collections.stream().filter(CollectionEntry::isView).count();
+            snapshots = collections.stream().filter(CollectionEntry::isView).count();
             collections.removeIf(CollectionEntry::isView);
             for (CollectionEntry entry : collections) {
-                Totals totals = view.totals(entry);
+                Totals totals = snapshot.totals(entry);
                 objects += totals.owned();
                 data += totals.ownedBytes();
                 storage += stats.storageBytes(entry);
@@ -109,7 +109,7 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
         RawBuilder reply = new RawBuilder()
                 .put("db", request.database())
                 .put("collections", (long) collections.size())
-                .put("views", views)
+                .put("views", snapshots)
                 .put("objects", objects)
                 .put("avgObjSize", new BsonDouble(objects == 0 ? 0 : (double) data / objects))
                 .put("dataSize", new BsonDouble(data / scale))

@@ -18,7 +18,7 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.ShardKeyIndex;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -83,14 +83,15 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns not found: %s", request.namespace()));
             RawBuilder reply = new RawBuilder().openArray("splitKeys");
             int at = 0;
-            for (RawDocument key : keys(request, opened.view(), entry, operation)) {
+            for (RawDocument key : keys(request, opened.snapshot(), entry, operation)) {
                 reply.put(Integer.toString(at++), key);
             }
             return reply.close().build();
         }
     }
 
-    private static List<RawDocument> keys(Request request, View view, ReadableCollection entry, Operation operation) {
+    private static List<RawDocument> keys(
+            Request request, Snapshot snapshot, ReadableCollection entry, Operation operation) {
         ShardKey key = entry.resolveKey(ShardKey.parse(request.keyPattern().toBson()));
         byte[] low = request.min()
                 .map(bound -> key.bounds().encode(key.bounds().complete(bound.toBson())))
@@ -102,7 +103,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             return List.of();
         }
         KeyRange range = new KeyRange(low, high);
-        ShardKeyIndex index = view.stored(entry).requireShardKeyIndex(key);
+        ShardKeyIndex index = snapshot.stored(entry).requireShardKeyIndex(key);
         if (request.force()) {
             long all = 0;
             try (RecordCursor records = index.scan(range, Optional.empty())) {
@@ -113,7 +114,7 @@ public final class SplitVectorCommand extends DeclaredCommand<SplitVectorCommand
             }
             return every(Math.max(1, all / 2), 1, index, key, range, operation);
         }
-        Totals totals = view.totals(entry);
+        Totals totals = snapshot.totals(entry);
         long average = totals.documents() == 0 ? 1 : Math.max(1, totals.bytes() / totals.documents());
         long each = Math.max(1, request.maxBytes() / (2 * average));
         if (request.maxDocuments() > 0) {

@@ -35,9 +35,9 @@ import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.transaction.Transaction;
 import io.ostraka.node.transaction.Transactions;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.SnapshotPlacement;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.collation.Collation;
@@ -58,10 +58,10 @@ import org.bson.BsonValue;
 /** Opens snapshots for commands according to their read concern and shard version. Thread-safe. */
 public final class SnapshotOpener {
     /** A snapshot and the command's collection, if it exists. */
-    public record Opened(View view, Optional<ReadableCollection> collection) implements AutoCloseable {
+    public record Opened(Snapshot snapshot, Optional<ReadableCollection> collection) implements AutoCloseable {
         @Override
         public void close() {
-            view.close();
+            snapshot.close();
         }
     }
 
@@ -70,7 +70,7 @@ public final class SnapshotOpener {
 
     /** The dependencies. {@code advance} writes a no-op unless the given time is already applied. */
     public record Parts(
-            Views views,
+            Snapshots snapshots,
             PlacementGuard guard,
             WriteUnits units,
             AtomicWrite atomicWrite,
@@ -82,12 +82,12 @@ public final class SnapshotOpener {
             BiConsumer<BsonTimestamp, Operation> advance) {}
 
     private final Parts parts;
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
 
     public SnapshotOpener(Parts parts) {
         this.parts = parts;
-        views = parts.views();
+        snapshots = parts.snapshots();
         guard = parts.guard();
     }
 
@@ -108,14 +108,14 @@ public final class SnapshotOpener {
         }
         checkUuid(operation, namespace, opened);
         if (operation.isAnalysis()) {
-            opened.view().excludeFromSampling();
+            opened.snapshot().excludeFromSampling();
         }
         return opened;
     }
 
     private static void checkUuid(Operation operation, Namespace namespace, Opened opened) {
         CollectionUuid.ofRead(operation).ifPresent(uuid -> {
-            Optional<Namespace> actual = opened.view().catalog().find(uuid).map(CollectionEntry::namespace);
+            Optional<Namespace> actual = opened.snapshot().catalog().find(uuid).map(CollectionEntry::namespace);
             if (!actual.equals(Optional.of(namespace))) {
                 opened.close();
                 throw CollectionUuid.mismatch(namespace, uuid, actual);
@@ -157,23 +157,23 @@ public final class SnapshotOpener {
     }
 
     /** Opens a snapshot that has all untracked collections of a database. The caller closes it. */
-    public View openForListing(Operation operation, String database) {
+    public Snapshot openForListing(Operation operation, String database) {
         if (RouterTimestamp.SNAPSHOT.of(operation).isPresent()) {
-            return view(operation, ReadScope.NOTHING);
+            return snapshot(operation, ReadScope.NOTHING);
         }
         while (true) {
             operation.checkAlive();
-            View view = views.open();
+            Snapshot snapshot = snapshots.open();
             boolean confirmed = false;
             try {
 
-                confirmed = guard.confirmAbsent(operation, database, Optional.empty(), view.time());
+                confirmed = guard.confirmAbsent(operation, database, Optional.empty(), snapshot.time());
                 if (confirmed) {
-                    return view;
+                    return snapshot;
                 }
             } finally {
                 if (!confirmed) {
-                    view.close();
+                    snapshot.close();
                 }
             }
         }
@@ -182,28 +182,28 @@ public final class SnapshotOpener {
     /** Opens a snapshot read if it was routed by the placement of its time, whatever has changed since. */
     private Optional<Opened> openAsRouted(
             Operation operation, Namespace namespace, ReadScope scope, BsonTimestamp time) {
-        View view = view(operation, scope);
-        Optional<View> routed = Optional.empty();
+        Snapshot snapshot = snapshot(operation, scope);
+        Optional<Snapshot> routed = Optional.empty();
         try {
             routed = SnapshotPlacement.asRouted(
-                    operation, namespace, view, () -> guard.ownershipAt(operation, namespace, time));
+                    operation, namespace, snapshot, () -> guard.ownershipAt(operation, namespace, time));
             return routed.map(owned -> new Opened(owned, owned.readable(namespace)));
         } finally {
             if (routed.isEmpty()) {
-                view.close();
+                snapshot.close();
             }
         }
     }
 
     private Opened openChecked(Operation operation, Namespace namespace, ReadScope scope) {
-        View view = view(operation, scope);
+        Snapshot snapshot = snapshot(operation, scope);
         try {
-            Optional<CollectionEntry> collection = view.find(namespace);
+            Optional<CollectionEntry> collection = snapshot.find(namespace);
             if (operation.isInTransaction()
                     ? ParticipantOptions.of(operation).isPresent()
                     : snapshotTime(operation).isPresent()) {
                 SnapshotPlacement.check(
-                        operation, namespace, collection, views.catalog().find(namespace));
+                        operation, namespace, collection, snapshots.catalog().find(namespace));
                 if (collection.isEmpty()) {
                     checkWasUntracked(operation, namespace);
                 }
@@ -212,15 +212,18 @@ public final class SnapshotOpener {
                 if (collection.isEmpty()
                         && operation.options().shardVersion().isPresent()
                         && !guard.confirmAbsent(
-                                operation, namespace.database(), Optional.of(namespace.collection()), view.time())) {
+                                operation,
+                                namespace.database(),
+                                Optional.of(namespace.collection()),
+                                snapshot.time())) {
                     throw ErrorCode.STALE_CONFIG.because("Collection %s may have moved during the read", namespace);
                 }
             }
             collection.ifPresent(CollectionEntry::checkIsCollection);
-            Buckets.reject(view.catalog(), namespace);
-            return new Opened(view, view.readable(namespace));
+            Buckets.reject(snapshot.catalog(), namespace);
+            return new Opened(snapshot, snapshot.readable(namespace));
         } catch (RuntimeException e) {
-            view.close();
+            snapshot.close();
             throw e;
         }
     }
@@ -259,19 +262,19 @@ public final class SnapshotOpener {
             throw INVALID_OPTIONS.because("%s does not support readConcern level snapshot", query.stageName());
         }
         return collection
-                .map(found -> views.search().search(found, query, context))
+                .map(found -> snapshots.search().search(found, query, context))
                 .orElseGet(() -> DocumentStream.of(List.of()));
     }
 
     /** Returns the latest catalog, which defines views for reads at any time. */
     public Catalog currentCatalog() {
-        return views.catalog();
+        return snapshots.catalog();
     }
 
     /** Resolves a view. For a router it throws CommandOnShardedViewNotSupportedOnMongod with the definition. */
     public Optional<ResolvedView> view(Operation operation, Namespace namespace) {
-        Optional<CollectionEntry> entry = views.catalog().find(namespace);
-        boolean buckets = Buckets.of(views.catalog(), namespace).isPresent();
+        Optional<CollectionEntry> entry = snapshots.catalog().find(namespace);
+        boolean buckets = Buckets.of(snapshots.catalog(), namespace).isPresent();
         if (entry.isEmpty()
                 && !buckets
                 && Buckets.isName(namespace)
@@ -286,7 +289,7 @@ public final class SnapshotOpener {
             return Optional.empty();
         }
         guard.arrive(operation, namespace);
-        Optional<ResolvedView> resolved = ResolvedView.of(views.catalog(), namespace);
+        Optional<ResolvedView> resolved = ResolvedView.of(snapshots.catalog(), namespace);
         if (operation.options().shardVersion().isPresent() && resolved.isPresent()) {
             throw resolved.get().forRouter(namespace);
         }
@@ -301,8 +304,10 @@ public final class SnapshotOpener {
                 || (!operation.isInTransaction() && SnapshotTime.of(operation).isEmpty())) {
             return collation(namespace, asked);
         }
-        try (View view = view(operation, ReadScope.NOTHING)) {
-            return view.find(namespace).map(CollectionEntry::collation).orElseGet(() -> collation(namespace, asked));
+        try (Snapshot snapshot = snapshot(operation, ReadScope.NOTHING)) {
+            return snapshot.find(namespace)
+                    .map(CollectionEntry::collation)
+                    .orElseGet(() -> collation(namespace, asked));
         }
     }
 
@@ -312,12 +317,16 @@ public final class SnapshotOpener {
         if (asked.isPresent()) {
             return Collation.of(asked);
         }
-        return views.catalog().find(namespace).map(CollectionEntry::collation).orElse(Collation.SIMPLE);
+        return snapshots
+                .catalog()
+                .find(namespace)
+                .map(CollectionEntry::collation)
+                .orElse(Collation.SIMPLE);
     }
 
     /** Opens a snapshot, or borrows the transaction's. The caller closes it. */
-    public View view(Operation operation, ReadScope scope) {
-        Optional<View> own = parts.transactions().view(operation, scope);
+    public Snapshot snapshot(Operation operation, ReadScope scope) {
+        Optional<Snapshot> own = parts.transactions().view(operation, scope);
         if (own.isPresent()) {
             return own.get();
         }
@@ -325,15 +334,15 @@ public final class SnapshotOpener {
         Optional<BsonTimestamp> time = snapshotTime(operation);
         if (time.isEmpty()) {
             awaitPrepared(operation, scope);
-            return views.open();
+            return snapshots.open();
         }
         finalizeTime(time.get(), operation);
-        PreparedReads.await(views, time.get().getValue(), scope, operation);
+        PreparedReads.await(snapshots, time.get().getValue(), scope, operation);
         return retained(time.get().getValue());
     }
 
     /** Opens a transaction's snapshot. */
-    public Transaction.Snapshot begin(Operation operation) {
+    public Transaction.ReadPoint begin(Operation operation) {
         Optional<ParticipantOptions> routed = ParticipantOptions.of(operation).filter(options -> !options.isInternal());
         if (routed.isPresent()) {
             long time = routed.get().time();
@@ -341,37 +350,37 @@ public final class SnapshotOpener {
             if (routed.get().snapshot() == ParticipantOptions.Snapshot.AT_LEAST) {
                 time = closed;
             }
-            View view = retained(time);
-            return new Transaction.Snapshot(view, time, time);
+            Snapshot snapshot = retained(time);
+            return new Transaction.ReadPoint(snapshot, time, time);
         }
         Optional<BsonTimestamp> time = snapshotTime(operation);
         if (time.isPresent()) {
             finalizeTime(time.get(), operation);
-            return new Transaction.Snapshot(
+            return new Transaction.ReadPoint(
                     retained(time.get().getValue()),
                     time.get().getValue(),
                     time.get().getValue());
         }
-        View view = views.open();
-        return new Transaction.Snapshot(view, view.time(), PreparedReads.ANY_TIME);
+        Snapshot snapshot = snapshots.open();
+        return new Transaction.ReadPoint(snapshot, snapshot.time(), PreparedReads.ANY_TIME);
     }
 
     /** Returns the latest time whose state is final, after waiting until that is at least {@code least}. */
     private long closeTime(long least, Operation operation) {
-        boolean reached = Long.compareUnsigned(views.time(), least) >= 0;
+        boolean reached = Long.compareUnsigned(snapshots.time(), least) >= 0;
         long closed = parts.units().closeTime(reached ? 0 : least, operation);
-        long applied = views.time();
+        long applied = snapshots.time();
         return Long.compareUnsigned(closed, applied) > 0 ? closed : applied;
     }
 
     /** Waits for prepared transactions that a causal or linearizable read may have to see. */
     private void awaitPrepared(Operation operation, ReadScope scope) {
-        if (views.prepared().isEmpty()) {
+        if (snapshots.prepared().isEmpty()) {
             return;
         }
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
         if (new BsonString("linearizable").equals(concern.get("level")) || concern.find("afterClusterTime") != null) {
-            PreparedReads.await(views, PreparedReads.ANY_TIME, scope, operation);
+            PreparedReads.await(snapshots, PreparedReads.ANY_TIME, scope, operation);
         }
     }
 
@@ -429,7 +438,7 @@ public final class SnapshotOpener {
      * @param what the time's name, for error messages
      */
     public void reach(BsonTimestamp time, String what, Operation operation) {
-        if (Long.compareUnsigned(views.time(), time.getValue()) < 0) {
+        if (Long.compareUnsigned(snapshots.time(), time.getValue()) < 0) {
             // The time is from another shard, so an idle member would never reach it.
             parts.clock().heard(time, operation.client().ofCluster());
             if (parts.clock().reading().compareTo(time) < 0
@@ -441,12 +450,12 @@ public final class SnapshotOpener {
             }
             if (parts.set().group().leadership().isPresent()) {
                 parts.advance().accept(time, operation);
-            } else if (!operation.waitFor(views.progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
+            } else if (!operation.waitFor(snapshots.progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
                 parts.set().askForNoop(operation);
             }
         }
         operation.await(
-                views.progress().reaches(time.getValue()),
+                snapshots.progress().reaches(time.getValue()),
                 Timeouts.CLUSTER_TIME.nanos(),
                 () -> EXCEEDED_TIME_LIMIT.because(
                         "Timed out waiting for this member to reach the session's afterClusterTime. Retry, or "
@@ -464,8 +473,9 @@ public final class SnapshotOpener {
         }
     }
 
-    private View retained(long time) {
-        return views.at(time)
+    private Snapshot retained(long time) {
+        return snapshots
+                .at(time)
                 .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
                         "Read timestamp (%d, %d) is older than the oldest available timestamp. Start a new snapshot, or raise minSnapshotHistoryWindowInSeconds.",
                         time >>> 32, time & 0xFFFFFFFFL));

@@ -9,7 +9,7 @@ import io.ostraka.command.dispatch.WriteConcernGate;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replicaset.ReplicaSetConfig;
@@ -26,12 +26,12 @@ import org.bson.BsonValue;
 /** Waits for write concerns beyond a majority, and for tag modes. The write remains if the wait fails. */
 public final class WriteConcern implements WriteConcernGate.Replication {
     private final ReplicaSet set;
-    private final Views views;
+    private final Snapshots snapshots;
     private final ReplicationProgress progress;
 
-    public WriteConcern(ReplicaSet set, Views views) {
+    public WriteConcern(ReplicaSet set, Snapshots snapshots) {
         this.set = set;
-        this.views = views;
+        this.snapshots = snapshots;
         progress = new ReplicationProgress(set);
     }
 
@@ -58,7 +58,7 @@ public final class WriteConcern implements WriteConcernGate.Replication {
                         && w.asNumber().longValue()
                                 <= Math.min(quorum, config.members().size() - 1))
                 || progress.awaitApplied(
-                        views.time(), applied -> isMet(set.config().orElse(config), w, applied), millis, operation);
+                        snapshots.time(), applied -> isMet(set.config().orElse(config), w, applied), millis, operation);
         return met ? Optional.empty() : Optional.of(late(concern));
     }
 

@@ -12,14 +12,14 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.transaction.Transactions;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 import org.bson.BsonString;
 
 /** Runs a command within a transaction, under its session's lock. An error aborts the transaction. */
 public final class Transactional<R> implements CommandDecorator<R> {
-    public record Parts(Views views, Transactions transactions, ReplicaSet set, SnapshotOpener snapshots) {}
+    public record Parts(Snapshots snapshots, Transactions transactions, ReplicaSet set, SnapshotOpener opener) {}
 
     private final Parts parts;
     private final Command<R> inner;
@@ -28,7 +28,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
     private Transactional(Parts parts, Command<R> inner) {
         this.parts = parts;
         this.inner = inner;
-        reading = parts.snapshots();
+        reading = parts.opener();
     }
 
     /** Decorates the commands that are allowed in transactions. */
@@ -75,7 +75,7 @@ public final class Transactional<R> implements CommandDecorator<R> {
 
     private boolean collectionExists(Operation operation) {
         return operation.request().get(operation.request().firstName()) instanceof BsonString name
-                && parts.views()
+                && parts.snapshots()
                         .catalog()
                         .find(operation.database() + "." + name.getValue())
                         .isPresent();

@@ -14,7 +14,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.command.collection.CreateCommand;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import java.nio.ByteBuffer;
 import java.util.HashMap;
 import java.util.List;
@@ -31,15 +31,15 @@ import org.bson.BsonString;
  * <pre>{ applyOps: [ { op: "i" | "u" | "d" | "c" | "n", ns, o, o2?, ui? }, … ] }  →  { applied, results: [ true, … ] }</pre>
  */
 public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
-    private final Views views;
+    private final Snapshots snapshots;
     private final CreateCommand create;
     private final InsertCommand insert;
     private final Map<String, Command<?>> commands = new HashMap<>();
 
-    public ApplyOpsCommand(Views views, CreateCommand create, List<Command<?>> commands) {
+    public ApplyOpsCommand(Snapshots snapshots, CreateCommand create, List<Command<?>> commands) {
         super(CrudSpecs.APPLY_OPS.withParser(ApplyOpsCommand::parseRequest));
         this.create = create;
-        this.views = views;
+        this.snapshots = snapshots;
         commands.forEach(each -> this.commands.put(each.name(), each));
         insert = commands.stream()
                 .filter(InsertCommand.class::isInstance)
@@ -86,14 +86,14 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
         String name = entry.requiredString("ns");
         RawDocument object = entry.requiredDocument("o");
         ReplayedWrites writes = new ReplayedWrites(commands, operation);
-        ReplayedDdl ddl = new ReplayedDdl(views, create, writes, name.substring(0, Math.max(0, name.indexOf('.'))));
+        ReplayedDdl ddl = new ReplayedDdl(snapshots, create, writes, name.substring(0, Math.max(0, name.indexOf('.'))));
         if (kind.equals("c")) {
             ddl.command(object.toBson(), Optional.ofNullable(entry.raw("ui")).map(ApplyOpsCommand::uuid));
             return;
         }
         Namespace namespace = Namespace.parse(name);
         boolean ofViews = namespace.collection().equals(ReplayedDdl.VIEWS);
-        Optional<BucketReplay> buckets = Buckets.of(views.catalog(), namespace)
+        Optional<BucketReplay> buckets = Buckets.of(snapshots.catalog(), namespace)
                 .map(found -> new BucketReplay(
                         found,
                         insert.restoredBuckets(found),

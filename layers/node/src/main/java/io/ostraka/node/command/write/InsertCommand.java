@@ -17,8 +17,8 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.session.HeldSession;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.session.StatementRecorder;
-import io.ostraka.node.view.View;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.InsertOutcome;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.query.timeseries.BucketInsert;
@@ -37,16 +37,16 @@ import java.util.function.Function;
 public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     private static final RawDocument ONE = new RawBuilder().put("n", 1).build();
 
-    private final Views views;
+    private final Snapshots snapshots;
     private final PlacementGuard guard;
     private final Function<Bypass, Inserter> inserters;
     private final SessionWriter sessions;
     private final RestoredBuckets restored = new RestoredBuckets();
 
     public InsertCommand(
-            Views views, PlacementGuard guard, Function<Bypass, Inserter> inserters, SessionWriter sessions) {
+            Snapshots snapshots, PlacementGuard guard, Function<Bypass, Inserter> inserters, SessionWriter sessions) {
         super(CrudSpecs.INSERT);
-        this.views = views;
+        this.snapshots = snapshots;
         this.guard = guard;
         this.inserters = inserters;
         this.sessions = sessions;
@@ -57,7 +57,7 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
         Namespace namespace = new Namespace(request.database(), request.collection());
         operation.writes().declareStatements(request.documents().size());
         guard.arrive(operation, namespace);
-        Optional<Buckets> buckets = Buckets.of(views.catalog(), namespace);
+        Optional<Buckets> buckets = Buckets.of(snapshots.catalog(), namespace);
         if (buckets.isPresent()) {
             return unpacked(request, buckets.get(), operation);
         }
@@ -94,8 +94,8 @@ public final class InsertCommand extends DeclaredCommand<InsertRequest> {
     }
 
     private void markIfEmpty(Buckets buckets) {
-        try (View view = views.open()) {
-            if (view.totals(buckets.series()).documents() == 0) {
+        try (Snapshot snapshot = snapshots.open()) {
+            if (snapshot.totals(buckets.series()).documents() == 0) {
                 restored.markEmpty(buckets.series().ident());
             }
         }

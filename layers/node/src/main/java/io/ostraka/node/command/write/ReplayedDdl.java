@@ -9,7 +9,7 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ResolvedView;
 import io.ostraka.node.command.collection.CreateCommand;
-import io.ostraka.node.view.Views;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.timeseries.TimeSeries;
 import java.util.List;
 import java.util.Map;
@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
  * can already show a later state, so as in MongoDB an entry for a collection that exists, or no longer exists, is skipped.
  */
 @NullMarked
-record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, String database) {
+record ReplayedDdl(Snapshots snapshots, CreateCommand create, ReplayedWrites writes, String database) {
     static final String VIEWS = "system.views";
 
     void command(BsonDocument given, Optional<UUID> uuid) {
@@ -45,7 +45,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
                 writes.command(database, command.containsKey("key") ? withIndexList(command) : command);
             case "collMod", "dropIndexes" -> {
                 Namespace namespace = seriesOr(new Namespace(database, target));
-                if (views.catalog().find(namespace).isPresent()) {
+                if (snapshots.catalog().find(namespace).isPresent()) {
                     writes.command(database, command.append(name, new BsonString(namespace.collection())));
                 }
             }
@@ -60,7 +60,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
 
     /** Returns the time series for the name of its buckets, and any other name as it is. */
     private Namespace seriesOr(Namespace namespace) {
-        return Buckets.of(views.catalog(), namespace)
+        return Buckets.of(snapshots.catalog(), namespace)
                 .map(buckets -> buckets.series().namespace())
                 .orElse(namespace);
     }
@@ -79,7 +79,8 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
         }
         command.remove("temp");
         CreateRequest request = CreateRequest.parse(new Fields("create", database, RawDocument.of(command), Map.of()));
-        if (views.catalog()
+        if (snapshots
+                .catalog()
                 .find(namespace)
                 .filter(existing -> uuid.isEmpty() || uuid.get().equals(existing.uuid()))
                 .isEmpty()) {
@@ -92,7 +93,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
             writes.command(database, command);
             return;
         }
-        views.catalog().ofDatabase(database).forEach(entry -> dropView(entry.namespace()));
+        snapshots.catalog().ofDatabase(database).forEach(entry -> dropView(entry.namespace()));
     }
 
     private void rename(BsonDocument command) {
@@ -101,13 +102,14 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
         Namespace from = seriesOr(named);
         Namespace target = Namespace.parse(fields.requiredString("to"));
         Namespace to = from.equals(named) ? target : TimeSeries.behind(target).orElse(target);
-        if (views.catalog().find(from).isEmpty()) {
+        if (snapshots.catalog().find(from).isEmpty()) {
             return;
         }
         // The oplog identifies the dropped target by its UUID.
         boolean drop = !command.get("dropTarget", BsonBoolean.FALSE).equals(BsonBoolean.FALSE);
         // The dump may already have the target. As in MongoDB, it is set aside instead of being lost.
-        views.catalog()
+        snapshots
+                .catalog()
                 .find(to)
                 .filter(_ -> !drop && !from.equals(to))
                 .ifPresent(later -> rename(to, new Namespace(to.database(), "tmp" + later.uuid() + ".rename"), false));
@@ -125,7 +127,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
     /** Applies an insert, a replacement or a diff in {@code system.views}. */
     void putView(RawDocument which, RawDocument object) {
         Namespace namespace = viewOf(which);
-        Optional<CollectionEntry> existing = views.catalog().find(namespace);
+        Optional<CollectionEntry> existing = snapshots.catalog().find(namespace);
         BsonDocument options = object.toBson().clone();
         options.remove("_id");
         // A time series has its view from its creation.
@@ -143,7 +145,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
         if (request.viewOn().isEmpty()) {
             throw ErrorCode.BAD_VALUE.because("The definition of view %s has no 'viewOn'", namespace);
         }
-        ResolvedView.check(views.catalog(), namespace, CreateCommand.options(request));
+        ResolvedView.check(snapshots.catalog(), namespace, CreateCommand.options(request));
         dropView(namespace);
         var _ = create.run(request, writes.operation());
     }
@@ -153,7 +155,7 @@ record ReplayedDdl(Views views, CreateCommand create, ReplayedWrites writes, Str
     }
 
     private void dropView(Namespace namespace) {
-        if (views.catalog().find(namespace).filter(CollectionEntry::isView).isPresent()) {
+        if (snapshots.catalog().find(namespace).filter(CollectionEntry::isView).isPresent()) {
             writes.command(database, new BsonDocument("drop", new BsonString(namespace.collection())));
         }
     }

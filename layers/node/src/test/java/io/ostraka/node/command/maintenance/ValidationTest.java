@@ -19,7 +19,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.member.TestMember;
-import io.ostraka.node.view.View;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
@@ -105,7 +105,7 @@ class ValidationTest {
             var _ = test.member().collections().create(USERS, definition, test.operation());
             test.insert(USERS, "{_id: 0, a: 1}");
 
-            CollectionEntry collection = test.member().views().catalog().get(USERS);
+            CollectionEntry collection = test.member().snapshots().catalog().get(USERS);
             Batch damage = test.member().engine().batch();
             for (int number = 2; number <= 3; number++) {
                 RawDocument copy = TestMember.document("{_id: 0, a: " + (4 - number) + "}");
@@ -122,7 +122,8 @@ class ValidationTest {
     }
 
     private static byte[] entry(TestMember test, int value, long record) {
-        IndexEntry index = test.member().views().catalog().get(USERS).index("a").orElseThrow();
+        IndexEntry index =
+                test.member().snapshots().catalog().get(USERS).index("a").orElseThrow();
         KeyString key = test.member()
                 .writeUnits()
                 .indexer()
@@ -134,10 +135,10 @@ class ValidationTest {
     }
 
     private static Validation validate(TestMember test, Operation operation) {
-        try (View view = test.member().view()) {
+        try (Snapshot snapshot = test.member().snapshot()) {
             return new Validation(
-                            view,
-                            view.catalog().get(USERS),
+                            snapshot,
+                            snapshot.catalog().get(USERS),
                             test.member().writeUnits().indexer(),
                             operation)
                     .run();

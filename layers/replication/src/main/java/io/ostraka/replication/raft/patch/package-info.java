@@ -22,7 +22,7 @@
  *   <li>A division implements {@code RaftServerAsynchronousProtocol}, and uses the writer of its term only through {@code
  *       RaftStorageMetadataFile}.
  *   <li>Ratis ignores a membership change of only addresses, but not one of a priority. See {@code RaftMembership} in {@code
- *       node.set}.
+ *       replicaset}.
  * </ul>
  */
 package io.ostraka.replication.raft.patch;

@@ -13,14 +13,14 @@ import org.rocksdb.RocksIterator;
 import org.rocksdb.Slice;
 import org.rocksdb.Snapshot;
 
-/** RocksDB's objects of a walk below an upper bound. One thread at a time. */
-final class Walk implements AutoCloseable {
+/** A RocksDB iterator with its upper bound and options. Not thread-safe. */
+final class StoreIterator implements AutoCloseable {
     /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
     static final int BOUND_BYTES = 512;
 
     private static final int READAHEAD_BYTES = 256 << 10;
 
-    /** Where the upper bound lies, if it can change. */
+    /** The memory of the upper bound, if it can change. */
     private final Optional<ByteBuffer> bound;
 
     private final AbstractSlice<?> upper;
@@ -30,7 +30,7 @@ final class Walk implements AutoCloseable {
     /** The sequence number of the snapshot that it was last moved to. */
     private long sequence = -1;
 
-    private Walk(
+    private StoreIterator(
             RocksDB database,
             ColumnFamilyHandle family,
             AbstractSlice<?> upper,
@@ -55,14 +55,15 @@ final class Walk implements AutoCloseable {
      *
      * @param sequential whether it reads ahead and leaves the block cache unchanged, which suits only long scans
      */
-    static Walk below(RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at, boolean sequential) {
-        return new Walk(database, family, new Slice(to), Optional.empty(), at, sequential);
+    static StoreIterator below(
+            RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at, boolean sequential) {
+        return new StoreIterator(database, family, new Slice(to), Optional.empty(), at, sequential);
     }
 
-    /** One whose bound and moment can change; {@link #moveTo} must be called before its use. */
-    static Walk again(RocksDB database, ColumnFamilyHandle family, byte[] to) {
+    /** Opens an iterator whose bound and snapshot can change. Call {@link #moveTo} before using it. */
+    static StoreIterator reusable(RocksDB database, ColumnFamilyHandle family, byte[] to) {
         ByteBuffer bound = ByteBuffer.allocateDirect(BOUND_BYTES).put(0, to);
-        return new Walk(database, family, new DirectSlice(bound, to.length), Optional.of(bound), null, false);
+        return new StoreIterator(database, family, new DirectSlice(bound, to.length), Optional.of(bound), null, false);
     }
 
     RocksIterator iterator() {
@@ -82,10 +83,7 @@ final class Walk implements AutoCloseable {
         }
     }
 
-    /**
-     * Gives it another end, which counts from the next seek on: RocksDB reads the bound from where it lies, and looks at it anew
-     * whenever it seeks.
-     */
+    /** Changes the upper bound. RocksDB reads it from memory at each seek, so it applies from the next one. */
     void endBefore(byte[] to) {
         byte[] fitting = to.length <= BOUND_BYTES ? to : Keys.after(Arrays.copyOf(to, BOUND_BYTES));
         ByteBuffer unused = bound.orElseThrow().put(0, fitting);

@@ -15,12 +15,11 @@ import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 
 /**
- * The database as it was at one moment. Safe for many threads. The engine's close closes it, and whoever uses it
- * afterwards is told 11600 InterruptedAtShutdown, or
- * 11602 when another state took its place.
+ * The store's keys and values at one moment. After the engine closes, reads throw InterruptedAtShutdown, or
+ * InterruptedDueToReplStateChange if a checkpoint has replaced the store. Thread-safe.
  */
-public final class ReadView implements AutoCloseable {
-    private static final Optional<IdleWalks.Place> ONCE = Optional.empty();
+public final class StoreSnapshot implements AutoCloseable {
+    private static final Optional<IteratorPool.Prefix> UNPOOLED = Optional.empty();
 
     private final Engine engine;
     private final RocksDB database;
@@ -28,18 +27,18 @@ public final class ReadView implements AutoCloseable {
 
     /** From the lowest to the highest. */
     private final List<Layer> layers;
-    /** That whose snapshot this looks at: mostly this one. */
-    private final ReadView base;
+    /** The owner of the RocksDB snapshot: this object, unless it has layers. */
+    private final StoreSnapshot base;
 
     private final long sequence;
-    /** Rows in use, and where what they walk with is kept afterwards. */
-    private final Map<SnapshotRows, Optional<IdleWalks.Place>> open = new ConcurrentHashMap<>();
+    /** The open cursors, each with the pool entry to which its iterator returns. */
+    private final Map<SnapshotRows, Optional<IteratorPool.Prefix>> open = new ConcurrentHashMap<>();
 
     private final StoreHandles handles;
     private final SealedReader sealed = new SealedReader(this);
     private volatile boolean closed;
 
-    ReadView(Engine engine, StoreHandles handles) {
+    StoreSnapshot(Engine engine, StoreHandles handles) {
         this.engine = engine;
         this.handles = handles;
         this.database = handles.database();
@@ -49,7 +48,7 @@ public final class ReadView implements AutoCloseable {
         sequence = shared.sequence;
     }
 
-    private ReadView(ReadView base, List<Layer> layers) {
+    private StoreSnapshot(StoreSnapshot base, List<Layer> layers) {
         this.engine = base.engine;
         this.database = base.database;
         this.handles = base.handles;
@@ -59,11 +58,11 @@ public final class ReadView implements AutoCloseable {
         sequence = base.sequence;
     }
 
-    /** Adds a layer. The result lives as long as this view, and closing it does nothing. */
-    public ReadView under(Layer top) {
+    /** Adds a layer. The result lives as long as this snapshot, and closing it does nothing. */
+    public StoreSnapshot under(Layer top) {
         List<Layer> all = new ArrayList<>(layers);
         all.add(top);
-        return new ReadView(base, all);
+        return new StoreSnapshot(base, all);
     }
 
     /** The value of a key, or null. */
@@ -124,12 +123,12 @@ public final class ReadView implements AutoCloseable {
 
     /** Returns an ident's rows as RocksDB holds them, with deletion markers and without decoding blocks. */
     Rows physicalRows(Family family, int ident) {
-        return base.walk(family, Keys.ofInt(ident), Keys.ofInt(ident + 1), false);
+        return base.openRows(family, Keys.ofInt(ident), Keys.ofInt(ident + 1), false);
     }
 
     /** Like {@link #physicalRows}, for {@link Rows#seekRange}. */
     Rows physicalRanges(Family family, int ident) {
-        return base.again(new IdleWalks.Place(family, ident));
+        return base.pooledRows(new IteratorPool.Prefix(family, ident));
     }
 
     RecordCache cache() {
@@ -165,7 +164,7 @@ public final class ReadView implements AutoCloseable {
         base.check();
     }
 
-    /** The value in the database, whatever is laid over it, or null. */
+    /** Returns the stored value, ignoring layers, or null. */
     public byte[] stored(Family family, byte[] key) {
         return sealedIdents().covers(family, key) ? readSealed(family, key) : physical(family, key);
     }
@@ -220,64 +219,67 @@ public final class ReadView implements AutoCloseable {
         }
     }
 
-    /** The rows of a range of keys, before the first; {@code to} is not in it. Closed by this view at the latest. */
+    /** Opens a cursor before the first key of a range; {@code to} is exclusive. Closing this snapshot closes it. */
     public Rows rows(Family family, byte[] from, byte[] to) {
-        return layered(base.walk(family, from, to, false), family, from, to, false);
+        return layered(base.openRows(family, from, to, false), family, from, to, false);
     }
 
     /** Like {@link #rows}, for a long scan that should not displace cached blocks. */
     public Rows sequentialRows(Family family, byte[] from, byte[] to) {
-        return layered(base.walk(family, from, to, true), family, from, to, true);
+        return layered(base.openRows(family, from, to, true), family, from, to, true);
     }
 
-    private synchronized SnapshotRows walk(Family family, byte[] from, byte[] to, boolean sequential) {
+    private synchronized SnapshotRows openRows(Family family, byte[] from, byte[] to, boolean sequential) {
         check();
-        Supplier<Walk> opener = () -> Walk.below(database, engine.handle(family), to, shared.snapshot, sequential);
+        Supplier<StoreIterator> opener =
+                () -> StoreIterator.below(database, engine.handle(family), to, shared.snapshot, sequential);
         SnapshotRows rows = new SnapshotRows(this, family, from, to, opener);
-        open.put(rows, ONCE);
+        open.put(rows, UNPOOLED);
         return rows;
     }
 
-    /**
-     * The rows whose keys begin with a number, to {@link Rows#seekRange} some of them: what others have looked with is used again.
-     */
+    /** Opens a pooled cursor over one collection or index, for {@link Rows#seekRange}. */
     Rows near(Family family, int number) {
         return layered(physicalRanges(family, number), family, Keys.ofInt(number), Keys.ofInt(number + 1), false);
     }
 
-    /** Opens an iterator that shares no state with earlier reads. The caller must close it before this view can close. */
-    Walk openUnpooled(Family family, byte[] to) {
-        return Walk.below(database, engine.handle(family), to, shared.snapshot, false);
+    /** Opens an iterator that shares no state with earlier reads. The caller must close it before this snapshot can close. */
+    StoreIterator openUnpooled(Family family, byte[] to) {
+        return StoreIterator.below(database, engine.handle(family), to, shared.snapshot, false);
     }
 
-    private synchronized SnapshotRows again(IdleWalks.Place place) {
+    private synchronized SnapshotRows pooledRows(IteratorPool.Prefix prefix) {
         check();
         SnapshotRows rows = new SnapshotRows(
-                this, place.family(), Keys.ofInt(place.number()), Keys.ofInt(place.number() + 1), () -> pooled(place));
+                this,
+                prefix.family(),
+                Keys.ofInt(prefix.number()),
+                Keys.ofInt(prefix.number() + 1),
+                () -> pooled(prefix));
 
-        open.put(rows, Optional.of(place));
+        open.put(rows, Optional.of(prefix));
         return rows;
     }
 
-    private Walk pooled(IdleWalks.Place place) {
-        Walk idle = engine.idle().take(place);
-        Walk walk = idle != null
+    private StoreIterator pooled(IteratorPool.Prefix prefix) {
+        StoreIterator idle = engine.idle().take(prefix);
+        StoreIterator iterator = idle != null
                 ? idle
-                : Walk.again(database, engine.handle(place.family()), Keys.ofInt(place.number() + 1));
+                : StoreIterator.reusable(database, engine.handle(prefix.family()), Keys.ofInt(prefix.number() + 1));
         try {
-            walk.moveTo(shared.snapshot, sequence);
+            iterator.moveTo(shared.snapshot, sequence);
         } catch (StorageFailure failed) {
-            walk.close();
+            iterator.close();
             throw failed;
         }
-        return walk;
+        return iterator;
     }
 
-    /** What it walked with is closed, or kept for the next. Only then it is forgotten: who closes the database waits for it. */
-    void closed(SnapshotRows rows, Walk walk) {
-        open.getOrDefault(rows, ONCE)
-                .filter(_ -> walk.iterator().isOwningHandle())
-                .ifPresentOrElse(place -> engine.idle().give(place, walk), walk::close);
+    /** Closes or pools a cursor's iterator. The cursor stays listed until then, so that closing the database waits for it. */
+    void closed(SnapshotRows rows, StoreIterator iterator) {
+        open.getOrDefault(rows, UNPOOLED)
+                .filter(_ -> iterator.iterator().isOwningHandle())
+                .ifPresentOrElse(prefix -> engine.idle().give(prefix, iterator), iterator::close);
         open.remove(rows);
     }
 
@@ -286,7 +288,7 @@ public final class ReadView implements AutoCloseable {
         return engine.estimatedBytes(family, from, to);
     }
 
-    /** How many rows had been written when this was opened, as RocksDB counts: two views of one number see the same. */
+    /** RocksDB's sequence number. Snapshots with the same number see the same data. */
     public long sequence() {
         return sequence;
     }

@@ -21,22 +21,27 @@ import io.ostraka.query.plan.PlanCache;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.storage.KeyLookup;
 import io.ostraka.storage.Overlay;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.Rows;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 
-/** A member's state between two log entries. Safe for many threads; closed by who opened it. */
-public final class View implements AutoCloseable {
-    private final ReadView store;
+/** A member's state between two log entries. Thread-safe. The caller that opened it closes it. */
+public final class Snapshot implements AutoCloseable {
+    private final StoreSnapshot store;
     private final AppliedState state;
-    private final Learned learned;
-    private final Map<Namespace, ShownCollection> shown;
+    private final QueryCaches learned;
+    private final Map<Namespace, VirtualSource> shown;
     private final Runnable closing;
     private volatile boolean sampled = true;
 
-    View(ReadView store, AppliedState state, Learned learned, Map<Namespace, ShownCollection> shown, Runnable closing) {
+    Snapshot(
+            StoreSnapshot store,
+            AppliedState state,
+            QueryCaches learned,
+            Map<Namespace, VirtualSource> shown,
+            Runnable closing) {
         this.learned = learned;
         this.shown = shown;
         this.store = store;
@@ -44,29 +49,29 @@ public final class View implements AutoCloseable {
         this.closing = closing;
     }
 
-    /** The same moment for somebody who closes what he is given, as long as this one is open. */
-    public View borrowed() {
-        return new View(store, state, learned, shown, () -> {});
+    /** Returns a copy whose close does nothing. It is valid while this snapshot is open. */
+    public Snapshot borrowed() {
+        return new Snapshot(store, state, learned, shown, () -> {});
     }
 
-    /** The same documents under another catalog; takes this one's place. */
-    public View with(Catalog catalog) {
+    /** Returns these documents under another catalog. Close the result instead of this snapshot. */
+    public Snapshot with(Catalog catalog) {
         AppliedState other = new AppliedState(state.position(), state.time(), catalog, state.prepared());
-        return new View(store, other, learned, shown, closing);
+        return new Snapshot(store, other, learned, shown, closing);
     }
 
-    /** The same moment with rows laid over it, under another catalog; takes this one's place. */
-    public View under(Overlay overlay, Catalog catalog) {
+    /** Adds a layer of changes and its catalog. Close the result instead of this snapshot. */
+    public Snapshot under(Overlay overlay, Catalog catalog) {
         AppliedState other = new AppliedState(state.position(), state.time(), catalog, state.prepared());
-        return new View(store.under(overlay), other, learned, shown, closing);
+        return new Snapshot(store.under(overlay), other, learned, shown, closing);
     }
 
     /** Returns the state at a time, which takes this one's place, unless its history has expired. */
-    Optional<View> at(long time, MemoryAccount memory) {
+    Optional<Snapshot> at(long time, MemoryAccount memory) {
         return Long.compareUnsigned(time, time()) >= 0
                 ? Optional.of(this)
                 : PastState.of(store, state, time, memory)
-                        .map(past -> new View(past.store(), past.state(), learned, shown, () -> {
+                        .map(past -> new Snapshot(past.store(), past.state(), learned, shown, () -> {
                             memory.close();
                             closing.run();
                         }));
@@ -110,11 +115,11 @@ public final class View implements AutoCloseable {
         Optional<ReadableCollection> found = find(namespace).map(ReadableCollection.class::cast);
         return found.isPresent() || shown.isEmpty()
                 ? found
-                : Optional.ofNullable(shown.get(namespace)).map(ShownCollection::entry);
+                : Optional.ofNullable(shown.get(namespace)).map(VirtualSource::entry);
     }
 
-    /** What is shown as this collection, if it is none. */
-    public Optional<ShownCollection> shown(ReadableCollection collection) {
+    /** Returns the source of a virtual collection. */
+    public Optional<VirtualSource> shown(ReadableCollection collection) {
         return shown.isEmpty()
                 ? Optional.empty()
                 : Optional.ofNullable(shown.get(collection.namespace()))
@@ -148,34 +153,34 @@ public final class View implements AutoCloseable {
                 .orElseGet(() -> MetaRows.totals(store, collection.ident()));
     }
 
-    /** The counters of the oplog: proposals that have rows there, and the bytes of those. */
+    /** The counters of the oplog: the proposals that have entries there, and their bytes. */
     public Totals oplogTotals() {
         return MetaRows.totals(store, Change.OPLOG);
     }
 
-    /** All entries of an index in key order, of owned documents or not; before the first. */
+    /** Opens a cursor before the first entry of an index. It includes the entries of orphans. */
     public Rows entries(IndexEntry index) {
         index.checkReadable();
         return index.store().rows(store);
     }
 
-    /** To look for records by their keys in an index, owned or not. */
+    /** Opens a cursor for lookups by key in an index. It includes the entries of orphans. */
     public KeyLookup lookup(IndexEntry index) {
         index.checkReadable();
         return index.store().lookup(store);
     }
 
-    /** A plan uses an index. */
+    /** Counts the use of an index by a plan. */
     void used(IndexEntry index) {
         learned.uses().used(index.ident());
     }
 
-    /** A plan reads a collection without an index. */
+    /** Counts a collection scan. */
     void scanned(ReadableCollection collection, boolean tailable) {
         learned.scans().began(collection.ident(), tailable);
     }
 
-    /** Where documents were found by their {@code _id}. */
+    /** The cache of record IDs by {@code _id}. */
     FoundRecords found() {
         return learned.found();
     }
@@ -185,13 +190,13 @@ public final class View implements AutoCloseable {
         return learned.plans();
     }
 
-    /** The cluster time below which rows of the oplog have been cut away; 0 while none has. */
+    /** The cluster time below which the oplog is truncated, or 0. */
     public long oplogFrom() {
         return MetaRows.oplogFrom(store);
     }
 
-    /** The store's rows of this moment. */
-    public ReadView store() {
+    /** The raw keys and values. */
+    public StoreSnapshot store() {
         return store;
     }
 

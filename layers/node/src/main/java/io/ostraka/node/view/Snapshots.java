@@ -16,9 +16,9 @@ import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.IndexStore;
-import io.ostraka.storage.ReadView;
 import io.ostraka.storage.RecordWatch;
 import io.ostraka.storage.StoreFiles;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.Collections;
 import java.util.List;
 import java.util.Map;
@@ -26,20 +26,20 @@ import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Predicate;
 
-/** Opens Views on a member's store. Safe for many threads. */
-public final class Views {
+/** Opens snapshots on a member's store. Thread-safe. */
+public final class Snapshots {
 
     private final Engine engine;
     private final StateMachine machine;
-    private final Learned learned;
+    private final QueryCaches learned;
 
     private volatile Optional<SearchService> search = Optional.empty();
-    private volatile Map<Namespace, ShownCollection> shown = Map.of();
+    private volatile Map<Namespace, VirtualSource> shown = Map.of();
 
-    public Views(Engine engine, StateMachine machine) {
+    public Snapshots(Engine engine, StateMachine machine) {
         this.engine = engine;
         this.machine = machine;
-        learned = new Learned(
+        learned = new QueryCaches(
                 machine.statistics().keySampler(),
                 new IndexUses(),
                 new CollectionScans(),
@@ -72,22 +72,22 @@ public final class Views {
         learned.scans().removeIf(dropped);
     }
 
-    /** From now on shown beside the collections. */
-    public synchronized void show(ShownCollection more) {
-        Map<Namespace, ShownCollection> all = new TreeMap<>(shown);
+    /** Adds a virtual collection. */
+    public synchronized void show(VirtualSource more) {
+        Map<Namespace, VirtualSource> all = new TreeMap<>(shown);
         all.put(more.namespace(), more);
         shown = Collections.unmodifiableMap(all);
     }
 
-    /** No longer. */
+    /** Removes a virtual collection. */
     public synchronized void hide(Namespace namespace) {
-        Map<Namespace, ShownCollection> all = new TreeMap<>(shown);
+        Map<Namespace, VirtualSource> all = new TreeMap<>(shown);
         all.remove(namespace);
         shown = Collections.unmodifiableMap(all);
     }
 
-    /** What is shown beside the collections, by name. */
-    public Map<Namespace, ShownCollection> shown() {
+    /** The virtual collections, by name. */
+    public Map<Namespace, VirtualSource> shown() {
         return shown;
     }
 
@@ -106,7 +106,7 @@ public final class Views {
         return learned.plans();
     }
 
-    /** The catalog of now. For what belongs to documents read, take the View's. */
+    /** The latest catalog. To interpret documents, use their snapshot's catalog. */
     public Catalog catalog() {
         return machine.state().catalog();
     }
@@ -130,26 +130,26 @@ public final class Views {
         return new CatalogWatch(progress(), operation, begins);
     }
 
-    /** Wakes those who wait for a time or for a change of the catalog. */
+    /** Notifies the threads that wait for a time or for a change of the catalog. */
     public Progress progress() {
         return machine.progress();
     }
 
-    /** Whether nothing has been applied since a View was opened. */
-    boolean isPresent(View view) {
-        return view.position().equals(machine.state().position());
+    /** Whether nothing has been applied since a snapshot was opened. */
+    boolean isPresent(Snapshot snapshot) {
+        return snapshot.position().equals(machine.state().position());
     }
 
-    /** The present state. Whatever was acknowledged before this call is in it. */
-    public View open() {
+    /** Opens the latest state, which includes every write acknowledged before this call. */
+    public Snapshot open() {
         while (true) {
-            ReadView store = engine.read();
+            StoreSnapshot store = engine.read();
             try {
                 Optional<AppliedState> state = machine.stateOf(store);
                 if (state.isPresent()) {
-                    View view = new View(store, state.get(), learned, shown, store::close);
+                    Snapshot snapshot = new Snapshot(store, state.get(), learned, shown, store::close);
                     store = null;
-                    return view;
+                    return snapshot;
                 }
                 // Two batches were applied since the snapshot was taken, so its state is gone.
             } finally {
@@ -169,9 +169,9 @@ public final class Views {
      * Opens the state at a time, unless its history has expired. No write may still be applied at or before that time, except
      * those of the result's prepared transactions. The caller closes it.
      */
-    public Optional<View> at(long time) {
-        View now = open();
-        Optional<View> past = Optional.empty();
+    public Optional<Snapshot> at(long time) {
+        Snapshot now = open();
+        Optional<Snapshot> past = Optional.empty();
         MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
         try {
             past = now.at(time, memory);

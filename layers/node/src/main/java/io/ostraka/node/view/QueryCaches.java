@@ -2,9 +2,11 @@ package io.ostraka.node.view;
 
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
+import org.jspecify.annotations.NullMarked;
 
-/** What a member has learned from the queries it ran, for all Views on it. Nothing of it is stored. */
-record Learned(
+/** The caches and statistics that a member's snapshots share. They are not stored. */
+@NullMarked
+record QueryCaches(
         KeySampler keys,
         IndexUses uses,
         CollectionScans scans,
