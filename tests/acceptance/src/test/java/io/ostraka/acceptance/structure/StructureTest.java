@@ -251,7 +251,8 @@ class StructureTest {
     }
 
     private static ArchRule onlyTheRunnerAndPoolsCreateThreads() {
-        String pools = "Async|LocalLog|RecordPrefetcher|RecordFetcher|UninterruptibleCalls|Threads|HttpEndpoint";
+        String pools =
+                "Async|LocalLog|RecordPrefetcher|RecordFetcher|UninterruptibleCalls|Threads|HttpEndpoint|SearchCodec";
         // These start, watch or stop a JVM, before its runner exists or when the runner may be stuck.
         String lifecycle =
                 "Console|FatalExit|SpareCarriers|ClusterController|EmbeddedCluster|ParallelShutdown|TrainingWorkload";
