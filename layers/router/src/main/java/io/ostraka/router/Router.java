@@ -228,7 +228,7 @@ public final class Router implements AutoCloseable {
                         services.cursors(), services.gather().transactions().committer()));
         tasks.task("router-ping").interruptible().start(Trigger.NOW, ping);
         tasks.task("default-concerns").interruptible().every(Duration.ofSeconds(1), _ -> concerns.refreshIfExpired());
-        tasks.task("housekeeping").onPlatformThread().every(Duration.ofSeconds(1), _ -> {
+        tasks.housekeeping("housekeeping", () -> {
             ends.expire();
             monitor.traffic().tick();
             resources.tick();

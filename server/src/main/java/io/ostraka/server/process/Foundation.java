@@ -35,7 +35,6 @@ import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.server.WireServer;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -66,6 +65,7 @@ final class Foundation implements AutoCloseable {
     private volatile WireServer server;
     private volatile ClusterClient client;
     private volatile TaskScope tasks;
+    private final ResourceHistory resources;
 
     /**
      * Binds the ports; nobody is served yet.
@@ -84,6 +84,7 @@ final class Foundation implements AutoCloseable {
         sessionEnds = new SessionTerminator(sessions, cursors, operations, lsid -> sessionEnded.accept(lsid));
         slow = slow(settings);
         access = new ProcessAccess(settings);
+        resources = new ResourceHistory(settings.clock());
     }
 
     static SlowOperations slow(ProcessSettings settings) {
@@ -135,6 +136,12 @@ final class Foundation implements AutoCloseable {
                 shown,
                 "$listSampledQueries",
                 AnalyzerCommands.LIST_STAGE);
+    }
+
+    /** Expires sessions and samples the use of resources. Called once a second. */
+    void runMaintenance() {
+        sessionEnds.expire();
+        resources.tick();
     }
 
     /** The tasks that end when this process stops serving. Available after {@link #serve}. */
@@ -215,7 +222,7 @@ final class Foundation implements AutoCloseable {
             QueryAnalyzer analyzer) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
-        ResourceHistory resources = new ResourceHistory(settings.clock());
+
         CommandTable ungated = commands.and(fence.around(control.commands())).and(List.of(resources.command()));
         CommandTable own = CommandTable.of(
                 WriteConcernGate.wrap(ungated.all(), new WriteConcern(member.set(), member.snapshots())));
@@ -240,10 +247,6 @@ final class Foundation implements AutoCloseable {
                 member.spill()));
         operations.showTasks(member.taskRunner()::describe);
         tasks = member.taskRunner().newScope();
-        tasks.task("sessions-and-metrics").every(Duration.ofSeconds(1), _ -> {
-            sessionEnds.expire();
-            resources.tick();
-        });
         analyzer.start(tasks);
         ports.serve(server::serve);
     }

@@ -47,7 +47,6 @@ import io.ostraka.storage.directory.Stamp;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -193,7 +192,8 @@ public final class MemberProcess implements AutoCloseable {
     private void startTasks(ProcessSettings process) {
         member.startMaintenance();
         cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
-        foundation.tasks().task("housekeeping").onPlatformThread().every(Duration.ofSeconds(1), _ -> {
+        foundation.tasks().housekeeping("housekeeping", () -> {
+            foundation.runMaintenance();
             member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();
             member.failure().ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance);

@@ -41,6 +41,9 @@ public final class SelfAssembly implements AutoCloseable {
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(500);
     private static final long ATTEMPT_TIMEOUT_MILLIS = 60_000;
 
+    /** Shutdown waits for a local command, because it has an operation of its own. */
+    private static final long LOCAL_TIMEOUT_MILLIS = 5_000;
+
     private final MemberProcess process;
     private final ReplicaSet set;
     private final Settings settings;
@@ -158,7 +161,10 @@ public final class SelfAssembly implements AutoCloseable {
         } else {
             var _ = local.run(
                     "admin",
-                    new Document("createUser", "root").append("pwd", password).append("roles", List.of("root")));
+                    new Document("createUser", "root")
+                            .append("pwd", password)
+                            .append("roles", List.of("root"))
+                            .append("maxTimeMS", LOCAL_TIMEOUT_MILLIS));
             LogEvent.log(LOG.atInfo(), 20_008_203, "Created the user root on {replicaSet}", set.name());
         }
         return true;

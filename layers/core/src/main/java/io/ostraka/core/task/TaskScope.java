@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import java.time.Duration;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -23,6 +24,20 @@ public final class TaskScope implements AutoCloseable {
     /** Creates a task, which the caller configures and then starts. */
     public Task task(String name) {
         return new Task(name, runner, this);
+    }
+
+    /**
+     * Runs short, non-blocking work once a second, even while all carrier threads are busy. A full heap does not end the process
+     * here, because the work keeps no state that it could leave half changed.
+     */
+    public void housekeeping(String name, Runnable work) {
+        task(name).onPlatformThread().every(Duration.ofSeconds(1), _ -> {
+            try {
+                work.run();
+            } catch (OutOfMemoryError e) {
+                throw new IllegalStateException("The heap is full", e);
+            }
+        });
     }
 
     /** Returns an operation that is killed when this scope ends, for work that runs outside its tasks. */

@@ -3,7 +3,10 @@ package io.ostraka.node.disk;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.StateMachine;
@@ -15,6 +18,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
@@ -27,7 +31,7 @@ import org.slf4j.LoggerFactory;
 
 /** One round of freeing disk space and scrubbing. It blocks in RocksDB, so it needs a platform thread. */
 @NullMarked
-public final class DiskMaintenance {
+public final class DiskMaintenance implements Task.Step {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
     private static final long PLAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
@@ -84,7 +88,10 @@ public final class DiskMaintenance {
         return wasLow;
     }
 
-    public void run(Operation operation) {
+    /** Rounds start once a second, because the scrubber reads one second's worth of bytes in each. */
+    @Override
+    public Trigger run(Operation operation) {
+        Deadline nextRound = Deadline.in(clock, 1_000);
         try {
             scrubber.step();
             if (!engine.files().isFrozen()) {
@@ -96,6 +103,7 @@ public final class DiskMaintenance {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
+        return Trigger.after(Duration.ofNanos(nextRound.nanosLeft()));
     }
 
     private void restoreBallast() {

@@ -35,6 +35,7 @@ import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -57,8 +58,8 @@ public final class TtlMonitor implements Task.Step {
         static final Turn NONE = new Turn(0, false);
 
         /** A full turn can miss its limit, because clients change some of its documents first. */
-        Turn(long deleted, long limit) {
-            this(deleted, deleted > limit / 2);
+        static Turn limitedTo(long limit, long deleted) {
+            return new Turn(deleted, deleted > limit / 2);
         }
     }
 
@@ -73,8 +74,8 @@ public final class TtlMonitor implements Task.Step {
     /** The unfinished passes over time series, by the ident of their rule. */
     private final Map<Integer, SeriesExpiry> seriesPasses = new HashMap<>();
 
-    /** Completed if the wait before this step was not a full interval: at the start, or because the interval has changed. */
-    private CompletableFuture<Void> waitCutShort = CompletableFuture.completedFuture(null);
+    /** The event that can end the current wait early. Null before the first step, which only starts the wait. */
+    private @Nullable CompletableFuture<Void> intervalChanged;
 
     public TtlMonitor(
             WriteUnits units,
@@ -95,12 +96,13 @@ public final class TtlMonitor implements Task.Step {
 
     @Override
     public Trigger run(Operation operation) {
-        if (!waitCutShort.isDone() && schedule.isOn()) {
+        boolean intervalElapsed = intervalChanged != null && !intervalChanged.isDone();
+        if (intervalElapsed && schedule.isEnabled()) {
             var _ = expire(operation);
             schedule.countPass();
         }
-        waitCutShort = schedule.change();
-        return new Trigger(waitCutShort, schedule.pause());
+        intervalChanged = schedule.intervalChanged();
+        return new Trigger(intervalChanged, schedule.interval());
     }
 
     /**
@@ -112,7 +114,7 @@ public final class TtlMonitor implements Task.Step {
         long deleted = 0;
         Set<Integer> pending = allRules();
         long listedNanos = background.clock().nanos();
-        while (!pending.isEmpty() && schedule.isOn()) {
+        while (!pending.isEmpty() && schedule.isEnabled()) {
             long round = round(pending, operation);
             deleted += round;
             if (round == 0 && !pending.isEmpty()) {
@@ -121,7 +123,7 @@ public final class TtlMonitor implements Task.Step {
             // A long backlog must not delay the next turn of the other indexes.
             if (!pending.isEmpty()
                     && background.clock().nanos() - listedNanos
-                            >= schedule.pause().toNanos()) {
+                            >= schedule.interval().toNanos()) {
                 pending = allRules();
                 listedNanos = background.clock().nanos();
             }
@@ -178,10 +180,10 @@ public final class TtlMonitor implements Task.Step {
                         ident, _ -> new SeriesExpiry(snapshots, units::bulkFactor, editor, operation));
                 return new Turn(pass.takeTurn(collection, expired, limit), !pass.isFinished());
             }
-            return new Turn(
+            return Turn.limitedTo(
+                    limit,
                     editor.many(collection.namespace(), expired, Edit.DELETE, operation)
-                            .modified(),
-                    limit);
+                            .modified());
         } catch (CommandException | StorageFailure notNow) {
             operation.checkAlive();
             LogEvent.log(
@@ -229,12 +231,12 @@ public final class TtlMonitor implements Task.Step {
                 new BsonArray(List.of(
                         FilterPrinter.print(expired.query().filter()),
                         new BsonDocument("_id", new BsonDocument("$in", ids)))));
-        return new Turn(
+        return Turn.limitedTo(
+                bytes < TURN_ID_BYTES ? limit : ids.size(),
                 guard.expire(
                         operation,
                         rule.collection().namespace(),
                         filter,
-                        rule.collation().toDocument()),
-                bytes < TURN_ID_BYTES ? limit : ids.size());
+                        rule.collation().toDocument()));
     }
 }

@@ -10,41 +10,41 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class TtlSchedule {
     /** MongoDB's default interval between passes. */
-    public static final Duration PAUSE = Duration.ofSeconds(60);
+    public static final Duration DEFAULT_INTERVAL = Duration.ofSeconds(60);
 
     private long passes;
     private long deletedDocuments;
     private boolean on = true;
-    private Duration pause;
-    private CompletableFuture<Void> change = new CompletableFuture<>();
+    private Duration interval;
+    private CompletableFuture<Void> intervalChanged = new CompletableFuture<>();
 
-    public TtlSchedule(Duration pause) {
-        this.pause = pause;
+    public TtlSchedule(Duration interval) {
+        this.interval = interval;
     }
 
-    public synchronized boolean isOn() {
+    public synchronized boolean isEnabled() {
         return on;
     }
 
-    public synchronized Duration pause() {
-        return pause;
+    public synchronized Duration interval() {
+        return interval;
     }
 
-    public void turn(boolean wanted) {
+    public void setEnabled(boolean wanted) {
         synchronized (this) {
             on = wanted;
         }
     }
 
     /** Changes the interval, including the current wait. */
-    public void every(Duration wanted) {
-        CompletableFuture<Void> told;
+    public void setInterval(Duration wanted) {
+        CompletableFuture<Void> previous;
         synchronized (this) {
-            pause = wanted;
-            told = change;
-            change = new CompletableFuture<>();
+            interval = wanted;
+            previous = intervalChanged;
+            intervalChanged = new CompletableFuture<>();
         }
-        told.complete(null);
+        previous.complete(null);
     }
 
     synchronized void countPass() {
@@ -61,8 +61,8 @@ public final class TtlSchedule {
                 .append("passes", new BsonInt64(passes));
     }
 
-    /** Completed when the pause changes. */
-    synchronized CompletableFuture<Void> change() {
-        return change;
+    /** Completed when the interval changes. */
+    synchronized CompletableFuture<Void> intervalChanged() {
+        return intervalChanged;
     }
 }

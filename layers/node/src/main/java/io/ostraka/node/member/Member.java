@@ -14,6 +14,7 @@ import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.AppliedMark;
 import io.ostraka.node.apply.HistoryLimits;
@@ -93,7 +94,10 @@ public final class Member implements AutoCloseable {
     private final FsyncLock fsyncLock;
     private final ReplicaSet set;
     private final TaskRunner runner;
+
+    /** The tasks that run in every state. {@link PrimaryTasks} has those of a primary. */
     private final TaskScope tasks;
+
     private final PrimaryServices primaryServices;
     private final Compactor compactor;
     private final HybridClock clock;
@@ -343,7 +347,7 @@ public final class Member implements AutoCloseable {
 
     /** Starts the tasks that run on every member. They read parameters, so the startup values must be set first. */
     public void startMaintenance() {
-        tasks.task("disk-maintenance").onPlatformThread().every(Duration.ofSeconds(1), maintenance::run);
+        tasks.task("disk-maintenance").onPlatformThread().start(Trigger.after(Duration.ofSeconds(1)), maintenance);
         if (!settings.opening().equals(SetOpening.ALONE)) {
             new MembershipTasks(set).start(tasks);
         }
@@ -617,12 +621,12 @@ public final class Member implements AutoCloseable {
         atomicWrite().noop(operation);
     }
 
-    /** The same with something to read in the oplog. */
+    /** Commits a no-op whose oplog entry has a message. */
     public void note(BsonDocument message, Operation operation) {
         atomicWrite().note(message, operation);
     }
 
-    /** The same, unless something of that time or a later one is applied. Many who want that at once share one. */
+    /** Commits a no-op, unless a write at or after the time is applied. Concurrent callers share one. */
     public void noopAfter(BsonTimestamp time, Operation operation) {
         operation.awaitLock(nooping, Timeouts.CLUSTER_TIME.nanos());
         try {
@@ -653,7 +657,7 @@ public final class Member implements AutoCloseable {
         return Operation.ofProcess(name, "admin", deadline);
     }
 
-    /** Ends the leadership, lets what was proposed come to its fate, closes every reader, then the store. */
+    /** Steps down, waits for pending proposals and background tasks, and closes the store. */
     @Override
     public synchronized void close() {
         if (closed) {

@@ -21,7 +21,7 @@ public final class MemberParameters {
             1,
             4);
 
-    private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.PAUSE);
+    private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.DEFAULT_INTERVAL);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
     private volatile boolean diskUse = true;
     private volatile boolean sealsTimeSeries = true;
@@ -112,13 +112,13 @@ public final class MemberParameters {
                 Parameter.withoutEffect("syncdelay", 60, 0, 3_600),
                 Parameter.withoutEffect("maxIndexBuildMemoryUsageMegabytes", 200, 50, Integer.MAX_VALUE),
                 Parameter.flag("timeSeriesSealingEnabled", true, on -> sealsTimeSeries = on),
-                Parameter.flag("ttlMonitorEnabled", true, expiry::turn),
+                Parameter.flag("ttlMonitorEnabled", true, expiry::setEnabled),
                 Parameter.number(
                         "ttlMonitorSleepSecs",
-                        TtlSchedule.PAUSE.toSeconds(),
+                        TtlSchedule.DEFAULT_INTERVAL.toSeconds(),
                         1,
                         Integer.MAX_VALUE,
-                        seconds -> expiry.every(Duration.ofSeconds(seconds))),
+                        seconds -> expiry.setInterval(Duration.ofSeconds(seconds))),
                 Parameter.flag("allowDiskUseByDefault", true, on -> diskUse = on),
                 Parameter.flag(
                         "notablescan",

@@ -17,7 +17,7 @@ import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Starts services when this member becomes primary, and closes them when it steps down. Terms never overlap. Thread-safe. */
+/** Starts services when this member becomes primary, and closes them when it steps down. A service is closed before it starts again. Thread-safe. */
 @NullMarked
 public final class PrimaryServices implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(PrimaryServices.class);

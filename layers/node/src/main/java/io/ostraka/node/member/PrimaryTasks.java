@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
 /** The background tasks that every kind of member runs while it is primary. */
 @NullMarked
 final class PrimaryTasks {
-    /** A task that reaches a damaged file repeats its whole scan, so its retries back off to this delay. */
+    /** A retry can repeat a whole scan, so retries back off to this delay. */
     private static final Duration MAX_RETRY_DELAY = Duration.ofMinutes(1);
 
     private PrimaryTasks() {}

@@ -119,15 +119,19 @@ public final class SealScheduler implements Task.Step {
             return;
         }
         long began = background.clock().nanos();
+        // A step that throws has advanced its pass without committing, so a new pass must follow.
+        Contents target = state.sealed;
+        state.pass = null;
+        state.sealed = null;
         try {
-            if (!pass.step()) {
-                state.pass = null;
+            if (pass.step()) {
+                state.pass = pass;
+            } else {
                 state.earliestNanos = began + pass.skipped() * DELAY_NANOS_PER_SKIPPED_ROW;
             }
+            state.sealed = target;
         } catch (CommandException | StorageFailure e) {
             operation.checkAlive();
-            state.pass = null;
-            state.sealed = null;
             state.earliestNanos = began + MAX_DELAY.toNanos();
             LogEvent.log(
                     LOG.atInfo(),

@@ -48,7 +48,7 @@ class SeriesExpiryTest {
                 test.member().background(),
                 test.member().editor(),
                 () -> new RunContext(0, new BsonTimestamp(), () -> {}, new Random(0), NO_TABLE_SCAN),
-                new TtlSchedule(TtlSchedule.PAUSE));
+                new TtlSchedule(TtlSchedule.DEFAULT_INTERVAL));
     }
 
     @AfterEach

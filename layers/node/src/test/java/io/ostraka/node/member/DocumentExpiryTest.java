@@ -39,7 +39,7 @@ class DocumentExpiryTest {
                 test.member().background(),
                 test.member().editor(),
                 () -> test.member().context(() -> {}),
-                new TtlSchedule(TtlSchedule.PAUSE));
+                new TtlSchedule(TtlSchedule.DEFAULT_INTERVAL));
     }
 
     private static long count(TestMember test) {
