@@ -8,6 +8,7 @@ import java.security.cert.X509Certificate;
 import java.util.Optional;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.TrustManager;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,15 +21,6 @@ public final class ClientTls {
     public static SSLContext context(
             Optional<Path> caFile, Optional<Path> certificateKeyFile, Optional<String> password)
             throws IOException, GeneralSecurityException {
-        KeyStore authorities = null;
-        if (caFile.isPresent()) {
-            authorities = emptyStore();
-            for (X509Certificate certificate : new PemFile(caFile.get()).certificates()) {
-                authorities.setCertificateEntry("ca" + authorities.size(), certificate);
-            }
-        }
-        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
-        trust.init(authorities);
         KeyStore own = emptyStore();
         char[] noPassword = new char[0];
         if (certificateKeyFile.isPresent()) {
@@ -42,8 +34,22 @@ public final class ClientTls {
         KeyManagerFactory keys = KeyManagerFactory.getInstance("SunX509");
         keys.init(own, noPassword);
         SSLContext context = SSLContext.getInstance("TLS");
-        context.init(keys.getKeyManagers(), trust.getTrustManagers(), null);
+        context.init(keys.getKeyManagers(), trustManagers(caFile), null);
         return context;
+    }
+
+    /** Trusts the authorities in a file, or the JDK's if there is none. */
+    public static TrustManager[] trustManagers(Optional<Path> caFile) throws IOException, GeneralSecurityException {
+        KeyStore authorities = null;
+        if (caFile.isPresent()) {
+            authorities = emptyStore();
+            for (X509Certificate certificate : new PemFile(caFile.get()).certificates()) {
+                authorities.setCertificateEntry("ca" + authorities.size(), certificate);
+            }
+        }
+        TrustManagerFactory trust = TrustManagerFactory.getInstance("PKIX");
+        trust.init(authorities);
+        return trust.getTrustManagers();
     }
 
     private static KeyStore emptyStore() throws IOException, GeneralSecurityException {

@@ -4,10 +4,16 @@ import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
+import io.ostraka.wire.tls.ClientTls;
+import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.security.GeneralSecurityException;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import javax.net.ssl.TrustManager;
 import org.jspecify.annotations.NullMarked;
 import software.amazon.awssdk.core.checksums.RequestChecksumCalculation;
 import software.amazon.awssdk.core.checksums.ResponseChecksumValidation;
@@ -22,6 +28,7 @@ import software.amazon.awssdk.services.s3.LegacyMd5Plugin;
 import software.amazon.awssdk.services.s3.S3Client;
 import software.amazon.awssdk.services.s3.S3ClientBuilder;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.utils.Md5Utils;
 
 /** Sends requests about the objects under one prefix, and retries them during an outage. Thread-safe. */
 @NullMarked
@@ -48,10 +55,12 @@ final class Bucket implements AutoCloseable {
         this.outageTimeout = outageTimeout;
         this.reporter = reporter;
         // Many compatible stores lack chunked uploads and the newer checksums. The archive has checksums of its own.
+        // After "Expect: 100-continue", the JDK's client would drop the reason of a rejection.
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(UrlConnectionHttpClient.builder().connectionTimeout(Duration.ofSeconds(10)))
+                .httpClientBuilder(httpClient())
                 .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT))
-                .serviceConfiguration(settings -> settings.chunkedEncodingEnabled(false))
+                .serviceConfiguration(
+                        settings -> settings.chunkedEncodingEnabled(false).expectContinueEnabled(false))
                 .requestChecksumCalculation(RequestChecksumCalculation.WHEN_REQUIRED)
                 .responseChecksumValidation(ResponseChecksumValidation.WHEN_REQUIRED)
                 .addPlugin(LegacyMd5Plugin.create());
@@ -68,6 +77,26 @@ final class Bucket implements AutoCloseable {
         } catch (SdkClientException e) {
             throw new BackupException("Cannot use " + location.url("") + ": " + e.getMessage(), e);
         }
+    }
+
+    /** Trusts the authorities in AWS_CA_BUNDLE, if it is set, as the AWS CLI does. */
+    private static UrlConnectionHttpClient.Builder httpClient() {
+        var builder = UrlConnectionHttpClient.builder().connectionTimeout(Duration.ofSeconds(10));
+        String bundle = System.getenv("AWS_CA_BUNDLE");
+        if (bundle == null || bundle.isEmpty()) {
+            return builder;
+        }
+        try {
+            TrustManager[] trust = ClientTls.trustManagers(Optional.of(Path.of(bundle)));
+            return builder.tlsTrustManagersProvider(() -> trust);
+        } catch (IOException | GeneralSecurityException e) {
+            throw new BackupException("Cannot use AWS_CA_BUNDLE: " + e.getMessage(), e);
+        }
+    }
+
+    /** Returns the Content-MD5 header of a body, which a bucket with Object Lock requires. */
+    static String contentMd5(byte[] body, int length) throws IOException {
+        return Md5Utils.md5AsBase64(new ByteArrayInputStream(body, 0, length));
     }
 
     String name() {

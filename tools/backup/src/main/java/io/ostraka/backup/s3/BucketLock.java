@@ -113,10 +113,13 @@ final class BucketLock implements Closeable {
     }
 
     private void replace(S3Client client, State expected, String text) throws IOException {
+        byte[] body = text.getBytes(StandardCharsets.UTF_8);
+        String md5 = Bucket.contentMd5(body, body.length);
         try {
             client.putObject(
                     request -> request.bucket(bucket.name())
                             .key(bucket.key(ObjectStore.LOCK))
+                            .contentMD5(md5)
                             .ifMatch(expected.tag())
                             .ifNoneMatch(expected.tag() == null ? "*" : null),
                     RequestBody.fromString(text));

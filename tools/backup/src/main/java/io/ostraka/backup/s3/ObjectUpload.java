@@ -11,6 +11,7 @@ import software.amazon.awssdk.core.exception.SdkException;
 import software.amazon.awssdk.core.sync.RequestBody;
 import software.amazon.awssdk.services.s3.model.CompletedPart;
 import software.amazon.awssdk.services.s3.model.S3Exception;
+import software.amazon.awssdk.services.s3.model.UploadPartRequest;
 
 /** Uploads one object from a buffer of one part. The object appears only at {@link #commit}. */
 @NullMarked
@@ -68,10 +69,13 @@ final class ObjectUpload extends OutputStream {
                         "write",
                         name,
                         client -> client.uploadPart(
-                                request -> request.bucket(bucket.name())
+                                UploadPartRequest.builder()
+                                        .bucket(bucket.name())
                                         .key(bucket.key(name))
                                         .uploadId(uploadId)
-                                        .partNumber(number),
+                                        .partNumber(number)
+                                        .contentMD5(Bucket.contentMd5(buffer, filled))
+                                        .build(),
                                 body()))
                 .eTag();
         parts.add(CompletedPart.builder().partNumber(number).eTag(tag).build());
@@ -90,7 +94,12 @@ final class ObjectUpload extends OutputStream {
         bucket.run("write", name, client -> {
             lock.check(client);
             if (uploadId == null) {
-                return client.putObject(request -> request.bucket(bucket.name()).key(bucket.key(name)), body());
+                String md5 = Bucket.contentMd5(buffer, filled);
+                return client.putObject(
+                        request -> request.bucket(bucket.name())
+                                .key(bucket.key(name))
+                                .contentMD5(md5),
+                        body());
             }
             try {
                 return client.completeMultipartUpload(request -> request.bucket(bucket.name())
