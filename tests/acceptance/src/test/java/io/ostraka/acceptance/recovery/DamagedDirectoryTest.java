@@ -172,6 +172,7 @@ class DamagedDirectoryTest {
                 MongoClient client = MongoClients.create("mongodb://" + member.address() + "/?directConnection=true")) {
             if (raft) {
                 initiate(client, member.address());
+                member.member().runMaintenance(); // Until the format is stamped, the log keeps a copy of the store.
                 // A single member starts a Raft log only when it has to.
                 new Admin(client).run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
                 Awaiting.await(member.member()::isLeader);
