@@ -2,17 +2,27 @@ groups:
   - name: ostraka
     rules:
       - alert: OstrakaDown
-        expr: up{job="ostraka"} == 0
+        expr: up{job="ostraka"} == 0 or up{product="ostraka"} == 0
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.instance }} cannot be scraped"}
       - alert: OstrakaNoPrimary
-        expr: max by (job, replica_set) (ostraka_replication_primary) == 0
+        expr: max by (namespace, job, replica_set) (ostraka_replication_primary) == 0
         for: 1m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.replica_set }} has no primary"}
+      - alert: OstrakaProblem
+        expr: ostraka_problem
+        for: 5m
+        labels: {severity: critical}
+        annotations: {summary: "{{ $labels.process }} reports {{ $labels.code }}; see db.serverStatus().health"}
+      - alert: OstrakaCertificateExpiring
+        expr: ostraka_certificate_expiry_timestamp_seconds - time() < 7 * 86400
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "The certificate of {{ $labels.process }} expires within a week"}
       - alert: OstrakaMemberUnreachable
-        expr: max by (job, replica_set) (ostraka_replication_unreachable_members) > 0
+        expr: max by (namespace, job, replica_set) (ostraka_replication_unreachable_members) > 0
         for: 2m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.replica_set }} has unreachable members"}
@@ -22,7 +32,7 @@ groups:
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.process }} is behind its primary"}
       - alert: OstrakaFrequentElections
-        expr: sum by (job, replica_set) (increase(ostraka_elections_won_total[15m])) > 3
+        expr: sum by (namespace, job, replica_set) (increase(ostraka_elections_won_total[15m])) > 3
         for: 1m
         labels: {severity: warning}
         annotations: {summary: "{{ $labels.replica_set }} keeps changing its primary"}
@@ -33,8 +43,8 @@ groups:
         annotations: {summary: "The write p99 of {{ $labels.process }} is above one second"}
       - alert: OstrakaMostlyBroadcasts
         expr: |-
-          (sum by (job) (rate(ostraka_routed_queries_total{command!="insert",target="allShards"}[5m])) > 10)
-          / sum by (job) (rate(ostraka_routed_queries_total{command!="insert"}[5m])) > 0.5
+          (sum by (namespace, job) (rate(ostraka_routed_queries_total{command!="insert",target="allShards"}[5m])) > 10)
+          / sum by (namespace, job) (rate(ostraka_routed_queries_total{command!="insert"}[5m])) > 0.5
         for: 15m
         labels: {severity: warning}
         annotations: {summary: "Most queries go to every shard; run broadcastQueries"}

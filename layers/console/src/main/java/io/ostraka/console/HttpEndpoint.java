@@ -105,7 +105,11 @@ public final class HttpEndpoint implements AutoCloseable {
             MonitoredProcess first = processes.get().getFirst();
             return switch (path) {
                 case "/health/live" -> Response.text(200, "live");
-                case "/health/ready" -> first.isReady() ? Response.text(200, "ready") : Response.text(503, "not ready");
+                case "/health/ready" ->
+                    first.health()
+                            .whyNotReady()
+                            .map(reason -> Response.text(503, reason))
+                            .orElseGet(() -> Response.text(200, "ready"));
                 default ->
                     logins.asUser(
                             exchange,

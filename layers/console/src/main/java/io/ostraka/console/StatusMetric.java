@@ -9,8 +9,10 @@ import java.util.List;
 import java.util.Objects;
 import java.util.function.BiConsumer;
 import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonNumber;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -41,6 +43,10 @@ record StatusMetric(String name, List<String> path, double scale, String help) {
         if (depth == path.size()) {
             if (value instanceof BsonNumber number) {
                 sink.accept(labels, number.doubleValue() * scale);
+            } else if (value instanceof BsonDateTime date) {
+                sink.accept(labels, (double) date.getValue() * scale);
+            } else if (value instanceof BsonString) {
+                sink.accept(labels, 1.0);
             } else if (value instanceof BsonBoolean flag) {
                 sink.accept(labels, flag.getValue() ? 1.0 : 0.0);
             }

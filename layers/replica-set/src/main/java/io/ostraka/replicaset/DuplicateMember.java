@@ -14,8 +14,7 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class DuplicateMember {
-    static final String REMEDY =
-            "A copy of another member's files cannot join; restart it with an empty data directory.";
+    static final String REMEDY = "A copy of another member's files cannot join. See docs/runbooks/lost-disk.md.";
 
     private static final Logger LOG = LoggerFactory.getLogger(DuplicateMember.class);
 
@@ -75,7 +74,7 @@ final class DuplicateMember {
             LogEvent.log(
                     LOG.atWarn(),
                     20_000_911,
-                    "This member of {replicaSet} is a copy of a running member and will not stand for election. To resync it, restart it with an empty data directory.",
+                    "This member of {replicaSet} is a copy of a running member and will not stand for election. See docs/runbooks/lost-disk.md.",
                     set.name());
             atOtherAddress = set.config().stream()
                     .flatMap(config -> config.members().stream())

@@ -377,7 +377,7 @@ final class ForcedReconfiguration {
                 .toList();
         String warning = String.format(
                 Locale.ROOT,
-                "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, or empty their directories.",
+                "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, and keep their files. See docs/runbooks/lost-majority.md.",
                 Instant.ofEpochSecond(Integer.toUnsignedLong(time.getTime())),
                 String.join(" and ", lost));
         LogEvent.log(LOG.atWarn(), 20_001_002, "Recovering from the loss of a majority: {warning}", warning);

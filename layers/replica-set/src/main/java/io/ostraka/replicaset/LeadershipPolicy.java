@@ -114,7 +114,7 @@ public final class LeadershipPolicy {
                                 .ifPresent(error -> LogEvent.log(
                                         LOG.atError(),
                                         20_001_381,
-                                        "Stepping down because a file is damaged. Resync this member: {reason}",
+                                        "Stepping down because a file is damaged: {reason}. See docs/runbooks/damaged-file.md",
                                         error.getMessage()));
                         set.handOver().to(successor, operation);
                     });

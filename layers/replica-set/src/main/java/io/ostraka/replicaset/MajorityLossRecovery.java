@@ -86,7 +86,7 @@ final class MajorityLossRecovery {
             throw new FolderRefused(
                     "The Raft log in " + RaftFolder.of(member) + " is missing, and replica set "
                             + known.config().name()
-                            + " has other members. Put it back or resync this member. If the others are lost for good, see docs/runbooks/lost-majority.md.");
+                            + " has other members. Put it back. If it is lost and the others have a primary, see docs/runbooks/lost-disk.md; if not, see docs/runbooks/lost-majority.md.");
         }
     }
 

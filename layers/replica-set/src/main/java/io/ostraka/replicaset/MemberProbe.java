@@ -30,6 +30,7 @@ record MemberProbe(String host, BsonDocument status) {
     static final String MEMBERS = "members";
 
     private static final String INTERIM_LEADER = "interimLeader";
+    private static final String REACHED = "reached";
     private static final String DAMAGED = "damaged";
     private static final String CHANGING_MEMBERS = "changingMembers";
 
@@ -90,6 +91,14 @@ record MemberProbe(String host, BsonDocument status) {
                 .append("t", new BsonInt64(parts.data().term()))
                 .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
         MemberDisks.describe(set, about);
+        set.raft()
+                .ifPresent(raft -> about.append(
+                        REACHED,
+                        new BsonArray(raft.membership().silence().entrySet().stream()
+                                .filter(follower -> follower.getValue() < ReplicaSet.ASKS_MILLIS)
+                                .map(follower ->
+                                        new BsonString(follower.getKey().toString()))
+                                .toList())));
         set.elected().ifPresent(at -> about.append("elected", at));
         set.identity().pendingRestore().ifPresent(restore -> about.append(PendingRestore.STATUS_FIELD, restore.time()));
         set.raft()
@@ -169,6 +178,11 @@ record MemberProbe(String host, BsonDocument status) {
         return set.raft()
                 .filter(raft -> raft.incarnation().toString().equals(text("incarnation")))
                 .isPresent();
+    }
+
+    /** Whether a follower has recently replied to this leader. Earlier releases do not report it, and count as reaching all. */
+    boolean reaches(UUID follower) {
+        return !status.isArray(REACHED) || status.getArray(REACHED).contains(new BsonString(follower.toString()));
     }
 
     boolean hasMember(UUID member) {

@@ -35,6 +35,7 @@ public final class MembershipTasks {
         check(process, "voter-poll", set.voters::poll);
         check(process, "interim-resync", new InterimResync(set)::poll);
         check(process, "duplicate-member", set.duplicate::poll);
+        process.task("catch-up-check").every(INTERVAL, set.catchUp()::poll);
         Task nomination = process.task("successor-nomination");
         set.group().watch(nomination::wake);
         nomination.start(

@@ -241,9 +241,11 @@ public final class Reconfiguration {
                 .isPresent();
         if (!ours && !about.getBoolean("free").getValue()) {
             throw CANNOT_INITIALIZE_NODE_WITH_DATA.because(
-                    "'%s' has data already or belongs to a replica set. Start it with an empty data directory"
-                            + " and --replSet %s.",
-                    member.host(), set.parts().name());
+                    set.isFree()
+                            ? "This member is empty, but '%s' has data of replica set %s. Keep that data, which may be the only copy. A primary will resync this member; if there is none, see docs/runbooks/lost-majority.md."
+                            : "'%s' has data already or belongs to a replica set. Only an empty member can join %s.",
+                    member.host(),
+                    set.parts().name());
         }
         return id;
     }
@@ -458,7 +460,7 @@ public final class Reconfiguration {
             if (!(set.group().current() instanceof NoGroup)
                     || !name.equals(set.parts().name())) {
                 throw ALREADY_INITIALIZED.because(
-                        "This member of replica set '%s' cannot join '%s'. Start it with that --replSet name and an empty data directory.",
+                        "This member of replica set '%s' cannot join '%s'. Only an empty member with that --replSet name can.",
                         set.parts().name(), name);
             }
             promise.check(leader);

@@ -72,6 +72,7 @@ public final class ReplicaSet {
     private final boolean hadData;
     private final StandaloneMode standalone;
     private final MemberMonitor monitor;
+    private final CatchUpCheck catchUp = new CatchUpCheck(this);
     final DuplicateMember duplicate = new DuplicateMember(this);
     final AnnouncedAddresses announced = new AnnouncedAddresses(this);
     final VoterPoll voters = new VoterPoll(this);
@@ -196,6 +197,10 @@ public final class ReplicaSet {
                 parts.background(),
                 parts.clock(),
                 parts.ids());
+    }
+
+    public CatchUpCheck catchUp() {
+        return catchUp;
     }
 
     public MemberMonitor monitor() {

@@ -83,6 +83,11 @@ public final class SetIdentity {
         }
     }
 
+    /** Returns the cause and the remedy if the replica set is detached. */
+    public Optional<String> whyDetached() {
+        return isAttached() ? Optional.empty() : Optional.of(detachedMessage());
+    }
+
     Optional<PendingRestore> pendingRestore() {
         return attached ? Optional.empty() : data.find(PendingRestore.ID).map(PendingRestore::of);
     }

@@ -2,6 +2,7 @@ package io.ostraka.router;
 
 import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.FailPoints;
+import io.ostraka.command.admin.Health;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.admin.ProcessState;
@@ -128,6 +129,7 @@ public final class Router implements AutoCloseable {
     private final WireServer server;
     private final LoadBalancedConnections loadBalanced;
     private final TaskScope tasks;
+    private final Health health = new Health();
     private final QueryAnalyzer analyzer;
 
     /** What people ask of a router that is a matter of a replica set's members. */
@@ -226,6 +228,8 @@ public final class Router implements AutoCloseable {
                 server,
                 new ConnectionPins(
                         services.cursors(), services.gather().transactions().committer()));
+        health.add(ping::problem);
+        health.add(() -> services.config().mismatch().map(reason -> Health.Problem.warning("otherCluster", reason)));
         tasks.task("router-ping").interruptible().start(Trigger.NOW, ping);
         tasks.task("default-concerns").interruptible().every(Duration.ofSeconds(1), _ -> concerns.refreshIfExpired());
         tasks.housekeeping("housekeeping", () -> {
@@ -269,6 +273,15 @@ public final class Router implements AutoCloseable {
                 sections(parts));
     }
 
+    public Health health() {
+        return health;
+    }
+
+    /** The tasks that end when this router closes. */
+    public TaskScope tasks() {
+        return tasks;
+    }
+
     public Dispatcher dispatcher() {
         return dispatcher;
     }
@@ -280,6 +293,7 @@ public final class Router implements AutoCloseable {
     private Map<String, Supplier<? extends BsonValue>> sections(Parts parts) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
         sections.put("transactions", () -> services.gather().transactions().statistics());
+        sections.put("health", health::toBson);
         sections.put("queryAnalyzers", () -> analyzer.status());
         sections.put("sharding", () -> sharding(parts));
         sections.put(

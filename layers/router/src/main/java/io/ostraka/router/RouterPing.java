@@ -1,5 +1,6 @@
 package io.ostraka.router;
 
+import io.ostraka.command.admin.Health;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.core.error.CommandException;
@@ -11,6 +12,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -38,6 +40,7 @@ final class RouterPing implements Task.Step {
     private final ProcessInfo process;
     private final Clock clock;
     private final long created;
+    private volatile Optional<String> failure = Optional.of("no request has completed yet");
 
     private final CompletableFuture<Void> registered = new CompletableFuture<>();
 
@@ -67,13 +70,34 @@ final class RouterPing implements Task.Step {
             BsonDocument reply = config.ask(command, operation.task("ping", Deadline.in(clock, TIMEOUT_MILLIS)));
             LOG.trace("Registered with the config servers: {}", reply);
             registered.complete(null);
+            failure = Optional.empty();
             // An idle router must follow membership changes while it can still reach a member it knows.
             Operation discovery = operation.task("hello", Deadline.in(clock, TIMEOUT_MILLIS));
             config.set().discover(discovery);
             shards.refreshIfLoaded(discovery);
         } catch (CommandException e) {
             LOG.debug("The ping of the config servers failed", e);
+            failure = Optional.of(String.valueOf(e.getMessage()));
+            loadShardsFromSecondary(operation);
         }
         return Trigger.after(registered.isDone() ? INTERVAL : REGISTRATION_INTERVAL);
+    }
+
+    private void loadShardsFromSecondary(Operation operation) {
+        try {
+            if (!registered.isDone()) {
+                var _ = shards.known(operation.task("listShards", Deadline.in(clock, TIMEOUT_MILLIS)));
+            }
+        } catch (CommandException e) {
+            LOG.debug("No config server has listed the shards", e);
+        }
+    }
+
+    /** A router that has reached the config servers once keeps serving without them, so it stays ready. */
+    Optional<Health.Problem> problem() {
+        return failure.map(reason -> new Health.Problem(
+                "configUnreachable",
+                "This router does not reach a config server primary: " + reason,
+                !registered.isDone() && shards.cached().isEmpty()));
     }
 }

@@ -72,6 +72,10 @@ final class BindingCheck {
         return checkedState() != State.REPLACED;
     }
 
+    Optional<String> whyReplaced() {
+        return state.get() == State.REPLACED ? Optional.of(replacedMessage()) : Optional.empty();
+    }
+
     private State checkedState() {
         if (state.get() == State.UNCHECKED) {
             refresh(FOREGROUND_TIMEOUT_MILLIS);

@@ -6,6 +6,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.PrimaryServices;
 import io.ostraka.replicaset.SetIdentity;
@@ -27,6 +28,7 @@ import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /**
@@ -137,6 +139,13 @@ final class ClusterRole {
     private void lead(Member member, Clock clock, Function<CatalogStore, ConfigServer.Parts> parts) {
         ConfigServer unstarted = ConfigServer.unstarted(
                 parts.apply(store(member, member.internal("catalog", Deadline.never(clock)))), noTerm(member));
+        configCommands.setOnSecondary(
+                unstarted
+                        .secondaryCommands(
+                                () -> new BsonTimestamp(member.snapshots().time()))
+                        .stream()
+                        .<Command<?>>map(command -> StateGate.of(command, member.set()))
+                        .toList());
         rejoinCheck = unstarted::checkRejoin;
         member.set().format().checkUpgradeWith(unstarted::checkFormatUpgrade);
         commands.addAll(configCommands.like(unstarted.commands()));
@@ -165,6 +174,13 @@ final class ClusterRole {
                 leading.close();
             };
         });
+    }
+
+    /** Returns the problem if this primary's shards and config servers belong to different clusters. */
+    Optional<String> clusterMismatch() {
+        return config.get()
+                .flatMap(ConfigServer::whyEmptied)
+                .or(() -> shard.get().config().mismatch());
     }
 
     /** Whether this member is a shard that has been added to a cluster. */

@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 
 /**
  * The commands of something that is made anew with each leadership, for a table that is made once. Where there is none at
@@ -20,6 +21,7 @@ import java.util.function.Supplier;
  */
 final class CurrentCommands {
     private volatile Map<String, Command<?>> now = Map.of();
+    private volatile Map<String, Command<?>> onSecondary = Map.of();
     private volatile Supplier<RuntimeException> unavailable = CurrentCommands::notPrimary;
 
     /** From now on these run. */
@@ -27,6 +29,11 @@ final class CurrentCommands {
         Map<String, Command<?>> next = new HashMap<>();
         commands.forEach(command -> next.put(command.name(), command));
         now = Map.copyOf(next);
+    }
+
+    /** Sets the commands that serve requests with a read preference while there are no others. */
+    void setOnSecondary(List<Command<?>> commands) {
+        onSecondary = commands.stream().collect(Collectors.toUnmodifiableMap(Command::name, command -> command));
     }
 
     /** Reports why a primary cannot start its commands. Callers would keep retrying NotWritablePrimary. */
@@ -50,15 +57,16 @@ final class CurrentCommands {
                 .toList();
     }
 
-    private Optional<Command<?>> find(String name) {
-        return Optional.ofNullable(now.get(name));
+    private Optional<Command<?>> find(String name, Operation operation) {
+        return Optional.<Command<?>>ofNullable(now.get(name))
+                .or(() -> operation.options().readPreference().map(_ -> onSecondary.get(name)));
     }
 
     private record Current<R>(Command<R> inner, CurrentCommands commands) implements CommandDecorator<R> {
         @Override
         @SuppressWarnings("unchecked") // of the same name, so of the same class as the prototype
         public RawDocument run(R request, Operation operation) {
-            Command<R> command = (Command<R>) commands.find(name()).orElseThrow(commands.unavailable);
+            Command<R> command = (Command<R>) commands.find(name(), operation).orElseThrow(commands.unavailable);
             return command.run(request, operation);
         }
     }

@@ -3,6 +3,7 @@ package io.ostraka.server.process;
 import io.ostraka.command.admin.CommonCommands;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
+import io.ostraka.command.admin.Health;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.RefreshCounters;
@@ -125,6 +126,7 @@ public final class MemberProcess implements AutoCloseable {
     private final Foundation foundation;
     private final Settings settings;
     private final Member member;
+    private final Health health = new Health();
     private final LuceneSearch search;
     private final ClusterRole cluster;
     private final boolean strictStandalone;
@@ -169,6 +171,7 @@ public final class MemberProcess implements AutoCloseable {
             foundation.operations().showBackground(cluster::running);
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
+            MemberHealth.addTo(health, settings.kind, member, cluster);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
             ClusterFence fence =
                     new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
@@ -191,6 +194,7 @@ public final class MemberProcess implements AutoCloseable {
 
     private void startTasks(ProcessSettings process) {
         member.startMaintenance();
+        CertificateWatch.start(process, member.set()::configuredAddress, foundation.tasks(), health);
         cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
         foundation.tasks().housekeeping("housekeeping", () -> {
             foundation.runMaintenance();
@@ -294,6 +298,7 @@ public final class MemberProcess implements AutoCloseable {
     private CommandTable table(QueryAnalyzer analyzer, ClusterFence fence) {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>(MemberSections.of(member));
         sections.putAll(cluster.sections());
+        sections.put("health", health::toBson);
         LongAdder elections = new LongAdder();
         member.primaryServices().add(_ -> {
             elections.increment();
@@ -471,6 +476,6 @@ public final class MemberProcess implements AutoCloseable {
             case SHARD -> "shard";
             case CONFIG -> "config";
         };
-        return new MonitoredProcess(address(), role, foundation.dispatcher());
+        return new MonitoredProcess(address(), role, foundation.dispatcher(), health);
     }
 }

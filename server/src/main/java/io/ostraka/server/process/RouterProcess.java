@@ -51,6 +51,7 @@ public final class RouterProcess implements AutoCloseable {
             balancerPort.acceptors().forEach(Acceptor::close);
             throw e;
         }
+        CertificateWatch.start(settings, ports::address, router.tasks(), router.health());
         balancerPort.acceptors().forEach(router::serveLoadBalancer);
         ports.serve(router::serve);
     }
@@ -97,6 +98,6 @@ public final class RouterProcess implements AutoCloseable {
     }
 
     public MonitoredProcess monitored() {
-        return new MonitoredProcess(address(), "router", router.dispatcher());
+        return new MonitoredProcess(address(), "router", router.dispatcher(), router.health());
     }
 }

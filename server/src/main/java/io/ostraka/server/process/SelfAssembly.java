@@ -1,5 +1,6 @@
 package io.ostraka.server.process;
 
+import io.ostraka.command.admin.Health;
 import io.ostraka.command.dispatch.LocalConnection;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -62,6 +63,11 @@ public final class SelfAssembly implements AutoCloseable {
     public static SelfAssembly start(MemberProcess process, Settings settings) {
         SelfAssembly assembly = new SelfAssembly(process, settings);
         settings.configServers().ifPresent(assembly::checkSameCluster);
+        if (!settings.peers().isEmpty()
+                && process.settings().kind() == MemberProcess.Kind.ALONE
+                && MemberHealth.hasShardData(process.member())) {
+            throw new StartRefused(MemberHealth.NOT_A_SHARD + " Add --shardsvr, or omit --peers for maintenance.");
+        }
         assembly.task.once(_ -> assembly.run());
         return assembly;
     }
@@ -190,6 +196,11 @@ public final class SelfAssembly implements AutoCloseable {
                 throw e;
             }
             LogEvent.log(LOG.atWarn(), 20_008_205, "The config servers rejected this shard: {reason}", e.getMessage());
+            Health.Problem rejected = Health.Problem.warning(
+                    "rejectedShard", "The config servers rejected this shard: " + e.getMessage());
+            process.monitored()
+                    .health()
+                    .add(() -> Optional.of(rejected).filter(_ -> !MemberHealth.hasShardData(process.member())));
         }
         return true;
     }

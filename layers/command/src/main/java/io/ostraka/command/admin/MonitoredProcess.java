@@ -4,14 +4,13 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.LocalConnection;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Client;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
 /** A process that an HTTP endpoint reports on. Its role is router, shard, config or standalone. */
 @NullMarked
-public record MonitoredProcess(String address, String role, Dispatcher dispatcher) {
+public record MonitoredProcess(String address, String role, Dispatcher dispatcher, Health health) {
     private static final int TIMEOUT_MILLIS = 3_000;
 
     public boolean isRouter() {
@@ -26,15 +25,5 @@ public record MonitoredProcess(String address, String role, Dispatcher dispatche
         } catch (CommandException unavailable) {
             return new BsonDocument();
         }
-    }
-
-    /** Whether a member is primary or secondary, or a router reaches the config servers. */
-    public boolean isReady() {
-        if (isRouter()) {
-            return !inspect(new Document("listShards", 1)).isEmpty();
-        }
-        BsonDocument hello = inspect(new Document("hello", 1));
-        return BsonBoolean.TRUE.equals(hello.get("isWritablePrimary"))
-                || BsonBoolean.TRUE.equals(hello.get("secondary"));
     }
 }

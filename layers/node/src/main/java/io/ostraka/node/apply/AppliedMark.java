@@ -68,8 +68,7 @@ public final class AppliedMark implements AutoCloseable {
                     + recovered.position().index()
                     + ", but this member had applied entry " + position.index()
                     + ". That directory, its journal (*.journal, *.log) or the Raft log in raft/ is missing, damaged or an older copy."
-                    + " Put the files back, resync this member or restore a backup. To accept the loss instead, delete "
-                    + path + ". See docs/runbooks/damaged-file.md.");
+                    + " Put the files back, or see docs/runbooks/damaged-file.md.");
         }
     }
 

@@ -110,7 +110,7 @@ public final class BackupCheckpoints {
             return crc.getValue();
         } catch (IOException e) {
             throw ErrorCode.OPERATION_FAILED.because(
-                    "The checkpoint file %s is damaged. Resync its member. Details: %s", path, e);
+                    "The checkpoint file %s is damaged. See docs/runbooks/damaged-file.md. Details: %s", path, e);
         }
     }
 

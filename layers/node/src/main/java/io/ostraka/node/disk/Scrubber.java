@@ -201,7 +201,7 @@ public final class Scrubber {
         failed.forEach((file, error) -> LogEvent.log(
                 LOG.atError(),
                 20_000_906,
-                "{file} is damaged: {reason}. Resync this member or restore a backup; see docs/runbooks/damaged-file.md",
+                "{file} is damaged: {reason}. See docs/runbooks/damaged-file.md",
                 file,
                 error.getMessage()));
     }

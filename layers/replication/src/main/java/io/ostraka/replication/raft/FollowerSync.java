@@ -41,7 +41,7 @@ final class FollowerSync implements AutoCloseable {
             LogEvent.log(
                     LOG.atError(),
                     20_000_915,
-                    "Taking a new checkpoint for another member: {reason}. If this repeats, step this member down and resync it",
+                    "Taking a new checkpoint for another member: {reason}. If this repeats, see docs/runbooks/damaged-file.md",
                     "entry " + index + " in " + context.files().segmentOf(index) + " is unreadable ("
                             + Objects.requireNonNullElse(error.getCause(), error)
                                     .getMessage() + ")");
@@ -83,7 +83,7 @@ final class FollowerSync implements AutoCloseable {
                 LogEvent.log(
                         LOG.atError(),
                         20_000_904,
-                        "Cannot send a checkpoint to another member: {reason}. If a file is damaged, step this member down and resync it",
+                        "Cannot send a checkpoint to another member: {reason}. If a file is damaged, see docs/runbooks/damaged-file.md",
                         e.getMessage());
                 close();
                 pause = failedBefore ? REPLACEMENT_MILLIS : RETRY_MILLIS;

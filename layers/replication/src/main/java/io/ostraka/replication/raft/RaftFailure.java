@@ -8,8 +8,7 @@ public final class RaftFailure extends RuntimeException {
     private static final long serialVersionUID = 1;
 
     /** What to do about a member whose files are damaged. */
-    static final String FILL_AGAIN =
-            "Resync this member: start it with an empty data directory. See docs/runbooks/lost-disk.md.";
+    static final String FILL_AGAIN = "See docs/runbooks/damaged-file.md before you change any file.";
 
     RaftFailure(String message, @Nullable Throwable cause) {
         super(message, cause);

@@ -36,6 +36,7 @@ public final class ClusterConcerns implements DefaultConcerns {
     private final ClusterServices services;
 
     private volatile Known known;
+    private volatile boolean loaded;
     private volatile boolean readyForWrites;
 
     public ClusterConcerns(ClusterServices services) {
@@ -51,6 +52,7 @@ public final class ClusterConcerns implements DefaultConcerns {
         }
         ConcernDefaults set = new ConcernDefaults(set(shown, "defaultReadConcern"), set(shown, "defaultWriteConcern"));
         known = new Known(set.ofReads(), set.ofWrites(), services.clock().nanos(), updated);
+        loaded = true;
         readyForWrites = true;
     }
 
@@ -64,7 +66,12 @@ public final class ClusterConcerns implements DefaultConcerns {
         Operation operation =
                 Operation.ofProcess("getDefaultRWConcern", "admin", Deadline.in(services.clock(), ANSWERS_MILLIS));
         try {
-            take(services.config().ask(new BsonDocument("getDefaultRWConcern", new BsonInt32(1)), operation));
+            // A secondary's defaults can be older than known ones, so they serve only a new router.
+            BsonDocument request = new BsonDocument("getDefaultRWConcern", new BsonInt32(1));
+            take(
+                    loaded
+                            ? services.config().ask(request, operation)
+                            : services.config().askAnyMember(request, 0, _ -> true, operation));
         } catch (CommandException unanswered) {
             synchronized (this) {
                 if (known == null) {

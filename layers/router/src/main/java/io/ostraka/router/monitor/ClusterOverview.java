@@ -48,7 +48,8 @@ final class ClusterOverview {
 
     Document build(String self) {
         ReplicaSetHealth config = ReplicaSetHealth.of(probe, ShardId.CONFIG);
-        boolean hasMetadata = config.primary().isPresent();
+        boolean hasMetadata = config.primary().isPresent()
+                && probe.services.config().mismatch().isEmpty();
         List<ShardId> ids =
                 hasMetadata ? probe.shards() : probe.services.shards().cached();
         health.put(ShardId.CONFIG, config);
@@ -79,9 +80,10 @@ final class ClusterOverview {
                             .flatMap(List::stream)
                             .toList());
         }
-        return reply.append(
-                        "routers",
-                        probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty())))
+        List<Document> described =
+                probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty()));
+        described.forEach(router -> problems.addAll(ReplicaSetHealth.reportedBy(router)));
+        return reply.append("routers", described)
                 .append("configServers", config.members())
                 .append("shards", List.copyOf(shards.values()))
                 .append("movements", movements)

@@ -60,6 +60,10 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
         for (String name : List.of("diskUsedBytes", "diskTotalBytes", "diskAvailableBytes", "diskReserveBytes")) {
             Optional.ofNullable(section(status, "rocksdb").get(name)).ifPresent(bytes -> member.append(name, bytes));
         }
+        member.append("problems", section(section(status, "health"), "problems"));
+        if (flag(repl, "isWritablePrimary")) {
+            member.append("hasShardData", section(status, "sharding").containsKey("configsvrConnectionString"));
+        }
         BsonDocument latencies = section(status, "opLatencies");
         return member.append("state", state)
                 .append("uptimeMillis", number(status, "uptimeMillis"))
@@ -106,6 +110,29 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                         member.getString("host") + " is " + member.get("lagSeconds") + " s behind its primary",
                         "Check its disk and network. Maintenance mode keeps readers away until you turn it off again.",
                         "db.adminCommand({replSetMaintenance: true}) // on the member")));
+        if (!shard.equals(ShardId.CONFIG) && members.stream().anyMatch(member -> !member.get("hasShardData", true))) {
+            problems.add(problem(
+                    "emptiedShard",
+                    shard + " does not have its data",
+                    "Its primary was started on other or empty directories, or without --shardsvr. See docs/runbooks/rejoin.md.",
+                    "db.serverCmdLineOpts() // on the primary"));
+        }
+        // Without a primary, no member is caught up.
+        members.forEach(member -> reportedBy(member).stream()
+                .filter(found -> primary.isPresent() || !found.getString("code").equals("notCaughtUp"))
+                .forEach(problems::add));
         return problems;
+    }
+
+    /** Returns the problems that a member or router reports about itself. */
+    static List<Document> reportedBy(Document process) {
+        String host = process.getString("host");
+        return process.get("problems", new BsonDocument()).entrySet().stream()
+                .map(found -> problem(
+                        found.getKey(),
+                        host + " reports " + found.getKey(),
+                        found.getValue().asString().getValue(),
+                        "db.serverStatus().health // on " + host))
+                .toList();
     }
 }

@@ -2,18 +2,26 @@ package io.ostraka.router.remote;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BiFunction;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 
 /** The config servers, as a router asks them. */
 public final class ConfigServers {
 
     private final ReplicaSetClient set;
+    private final AtomicReference<BsonValue> clusterId = new AtomicReference<>();
+    private volatile Optional<String> mismatch = Optional.empty();
 
     /** @param connectionString as {@code --configdb} names it */
     public ConfigServers(ClusterClient client, String connectionString) {
@@ -32,14 +40,58 @@ public final class ConfigServers {
      * @throws CommandException 56846 ConfigServerUnreachable if none comes in that time, or what the servers answer
      */
     public BsonDocument ask(BsonDocument command, Operation operation) {
-        return ConfigRequests.withTimeout(
+        return limited(command, operation, (request, limited) -> run("admin", request, true, limited));
+    }
+
+    /**
+     * Like {@link #ask}, but accepts a secondary's reply while there is no primary. Use it only for what may be cached, because
+     * such a reply can be out of date.
+     *
+     * @param minTime the cluster time that a secondary must have applied
+     * @param usable whether a secondary's reply will do
+     */
+    public BsonDocument askAnyMember(
+            BsonDocument command, long minTime, Predicate<RawDocument> usable, Operation operation) {
+        return limited(
+                command,
                 operation,
-                deadline -> run(
-                                "admin",
-                                RawDocument.of(command),
-                                true,
-                                Operation.ofProcess(command.getFirstKey(), "admin", deadline))
+                (request, limited) -> set.tryAnyMember(request, minTime, limited)
+                        .filter(member -> member.needsPrimary() || usable.test(member.reply()))
+                        .map(ReplicaSetClient.MemberReply::reply)
+                        .orElseGet(() -> run("admin", request, true, limited)));
+    }
+
+    private BsonDocument limited(
+            BsonDocument command, Operation operation, BiFunction<RawDocument, Operation, RawDocument> send) {
+        BsonDocument reply = ConfigRequests.withTimeout(
+                operation,
+                deadline -> send.apply(
+                                RawDocument.of(command), Operation.ofProcess(command.getFirstKey(), "admin", deadline))
                         .toBson());
+        checkClusterId(reply);
+        return reply;
+    }
+
+    /** Emptied config servers start a new cluster, in which every database is missing. */
+    private void checkClusterId(BsonDocument reply) {
+        BsonValue reported = reply.get("clusterId");
+        if (reported == null) {
+            return;
+        }
+        clusterId.compareAndSet(null, reported);
+        mismatch = Optional.of(set.connectionString())
+                .filter(_ -> !reported.equals(clusterId.get()))
+                .map(
+                        servers -> "The config servers at " + servers
+                                + " now belong to another cluster. Start them on their original data, or restore a backup. To use the new cluster, restart this router.");
+        mismatch.ifPresent(reason -> {
+            throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because("%s", reason);
+        });
+    }
+
+    /** Returns the error if the last reply came from another cluster than the first. */
+    public Optional<String> mismatch() {
+        return mismatch;
     }
 
     /** Orders something: sent again only where the servers said they did nothing. */

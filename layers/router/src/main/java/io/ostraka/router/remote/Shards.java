@@ -31,6 +31,10 @@ public final class Shards {
     private final ConfigServers config;
     private final SharedCall<ShardId, Map<ShardId, ReplicaSetClient>> refreshes = new SharedCall<>();
     private volatile Map<ShardId, ReplicaSetClient> known = Map.of();
+
+    /** The config servers' time of the reply in {@link #known}. */
+    private volatile long loadedAt;
+
     private volatile long chunkBytes;
     private volatile BsonTimestamp topologyTime = new BsonTimestamp();
 
@@ -45,7 +49,7 @@ public final class Shards {
             checkAddress(shard, operation);
         }
         ReplicaSetClient found =
-                lastKnown(shard).orElseGet(() -> refresh(operation).get(shard));
+                lastKnown(shard).orElseGet(() -> refreshFromAnyMember(operation).get(shard));
         if (found == null) {
             throw SHARD_NOT_FOUND.because("Shard %s not found", shard);
         }
@@ -72,7 +76,7 @@ public final class Shards {
     /** All shards, as known here; never empty while the cluster has any. */
     public List<ShardId> known(Operation operation) {
         Map<ShardId, ReplicaSetClient> now = known;
-        return List.copyOf((now.isEmpty() ? refresh(operation) : now).keySet());
+        return List.copyOf((now.isEmpty() ? refreshFromAnyMember(operation) : now).keySet());
     }
 
     /** The cluster's chunk size as the config servers said when they were last asked for the shards; 0 before. */
@@ -92,27 +96,51 @@ public final class Shards {
         return reply;
     }
 
+    /** Requests a collection's routing for the cache. A secondary's reply must be newer than a time, and must find the database. */
+    public BsonDocument requestCacheable(BsonDocument request, long newerThan, Operation operation) {
+        BsonDocument reply =
+                config.askAnyMember(request, newerThan + 1, found -> found.find("database") != null, operation);
+        if (reply.get(GetShardsRequest.TOPOLOGY_TIME) instanceof BsonTimestamp time && !time.equals(topologyTime)) {
+            refreshFromAnyMember(operation);
+        }
+        return reply;
+    }
+
     private Map<ShardId, ReplicaSetClient> refresh(Operation operation) {
-        return refreshes.run(CATALOG, operation, loading -> {
-            Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
-            BsonDocument reply = config.ask(new GetShardsRequest().toBson(), loading);
-            for (BsonValue row : reply.getArray("shards")) {
-                ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
-                String host = row.asDocument().getString("host").getValue();
-                ReplicaSetClient old = known.get(id);
-                Optional<BsonValue> bound = Optional.ofNullable(row.asDocument().get("replicaSetId"));
-                boolean same = old != null
-                        && old.connectionString().equals(host)
-                        && old.replicaSetId().equals(bound);
-                now.put(id, same ? old : new ReplicaSetClient(client.boundTo(bound), host));
-            }
-            known = java.util.Collections.unmodifiableMap(now);
-            topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);
-            if (reply.isNumber("chunkBytes")) {
-                chunkBytes = reply.getNumber("chunkBytes").longValue();
-            }
-            return known;
-        });
+        return refreshes.run(
+                CATALOG, operation, loading -> update(config.ask(new GetShardsRequest().toBson(), loading)));
+    }
+
+    private Map<ShardId, ReplicaSetClient> refreshFromAnyMember(Operation operation) {
+        return refreshes.run(
+                ShardId.CONFIG,
+                operation,
+                loading -> update(config.askAnyMember(new GetShardsRequest().toBson(), loadedAt, _ -> true, loading)));
+    }
+
+    private synchronized Map<ShardId, ReplicaSetClient> update(BsonDocument reply) {
+        long time = reply.getTimestamp("operationTime", new BsonTimestamp()).getValue();
+        if (!known.isEmpty() && Long.compareUnsigned(time, loadedAt) < 0) {
+            return known; // A later reply has overtaken this one.
+        }
+        Map<ShardId, ReplicaSetClient> now = new TreeMap<>();
+        for (BsonValue row : reply.getArray("shards")) {
+            ShardId id = new ShardId(row.asDocument().getString("_id").getValue());
+            String host = row.asDocument().getString("host").getValue();
+            ReplicaSetClient old = known.get(id);
+            Optional<BsonValue> bound = Optional.ofNullable(row.asDocument().get("replicaSetId"));
+            boolean same = old != null
+                    && old.connectionString().equals(host)
+                    && old.replicaSetId().equals(bound);
+            now.put(id, same ? old : new ReplicaSetClient(client.boundTo(bound), host));
+        }
+        known = java.util.Collections.unmodifiableMap(now);
+        loadedAt = time;
+        topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);
+        if (reply.isNumber("chunkBytes")) {
+            chunkBytes = reply.getNumber("chunkBytes").longValue();
+        }
+        return known;
     }
 
     /** Makes the next request for a shard check whether its members have moved. */

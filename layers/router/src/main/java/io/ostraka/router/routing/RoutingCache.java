@@ -29,6 +29,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -68,7 +69,7 @@ public final class RoutingCache {
         private volatile long loadedAt;
     }
 
-    /** The result of a refresh. It is not {@code fetched} if its caller was content with the cached routing. */
+    /** The result of a refresh. It is {@code fetched} only if its caller insisted on a reply from the primary. */
     private record Refresh(Routing routing, boolean fetched) {}
 
     /** What is known, or what the config servers say if nothing is. */
@@ -141,19 +142,27 @@ public final class RoutingCache {
     private Refresh load(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         Routing now = entry.routing;
         boolean isNewer = now != null && (old.isEmpty() || !sameObject(old.get(), now));
-        return isNewer ? new Refresh(now, false) : fetch(entry, namespace, old, operation);
+        return isNewer
+                ? new Refresh(now, false)
+                : new Refresh(
+                        fetch(
+                                entry,
+                                namespace,
+                                old,
+                                request -> shards.requestCacheable(request, entry.loadedAt, operation)),
+                        false);
     }
 
-    private Refresh fetch(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
+    private Routing fetch(Entry entry, Namespace namespace, Optional<Routing> old, UnaryOperator<BsonDocument> send) {
         Optional<RoutingTable> table = old.flatMap(Routing::table);
         BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
-        BsonDocument reply = counters.measure(table.isPresent(), () -> shards.requestPlacement(request, operation));
+        BsonDocument reply = counters.measure(table.isPresent(), () -> send.apply(request));
         entry.loadedAt =
                 reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
         Routing fresh = parse(namespace, table, reply);
         // What is nowhere is not remembered: the next who asks may have made it.
         entry.routing = fresh.isNowhere() ? null : fresh;
-        return new Refresh(fresh, true);
+        return fresh;
     }
 
     @SuppressWarnings("ReferenceEquality") // another answer with the same content is another answer
@@ -245,7 +254,15 @@ public final class RoutingCache {
         Entry entry = entry(namespace);
         while (true) {
             Refresh refresh = refreshes.run(
-                    entry, operation, loading -> fetch(entry, namespace, Optional.ofNullable(entry.routing), loading));
+                    entry,
+                    operation,
+                    loading -> new Refresh(
+                            fetch(
+                                    entry,
+                                    namespace,
+                                    Optional.ofNullable(entry.routing),
+                                    request -> shards.requestPlacement(request, loading)),
+                            true));
             if (refresh.fetched()) {
                 return refresh.routing();
             }

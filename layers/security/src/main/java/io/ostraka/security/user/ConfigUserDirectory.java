@@ -13,13 +13,31 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** The users of a sharded cluster, which a router reaches on the config servers. */
 @NullMarked
-public record ConfigUserDirectory(ReplicaSetClient config) implements UserDirectory {
+public final class ConfigUserDirectory implements UserDirectory {
+    private final ReplicaSetClient config;
+
+    /** The time of the latest users and roles that this router has seen. It never accepts older ones from a secondary. */
+    private final AtomicLong seenTime = new AtomicLong();
+
+    public ConfigUserDirectory(ReplicaSetClient config) {
+        this.config = config;
+    }
+
+    private BsonDocument seen(RawDocument reply) {
+        if (reply.get("operationTime") instanceof BsonTimestamp time) {
+            seenTime.accumulateAndGet(time.getValue(), (a, b) -> Long.compareUnsigned(a, b) < 0 ? b : a);
+        }
+        return reply.toBson();
+    }
+
     @Override
     public Optional<Account> find(QualifiedName user, Operation operation) {
         RawDocument request = new RawBuilder()
@@ -28,9 +46,13 @@ public record ConfigUserDirectory(ReplicaSetClient config) implements UserDirect
                 .put("showPrivileges", true)
                 .put("showAuthenticationRestrictions", true)
                 .build();
-        return config.run("admin", request, Map.of(), true, operation).toBson().getArray("users").stream()
-                .findFirst()
-                .map(found -> Account.parse(found.asDocument()));
+        // A secondary may not have a new user yet, so only the primary can report that there is none.
+        RawDocument reply = config.tryAnyMember(request, seenTime.get(), operation)
+                .filter(member -> member.needsPrimary()
+                        || !member.reply().toBson().getArray("users").isEmpty())
+                .map(ReplicaSetClient.MemberReply::reply)
+                .orElseGet(() -> config.run("admin", request, Map.of(), true, operation));
+        return seen(reply).getArray("users").stream().findFirst().map(found -> Account.parse(found.asDocument()));
     }
 
     @Override
@@ -55,8 +77,7 @@ public record ConfigUserDirectory(ReplicaSetClient config) implements UserDirect
                 request.element(field);
             }
         }
-        BsonDocument reply = config.run(fields.database(), request.build(), Map.of(), idempotent, operation)
-                .toBson();
+        BsonDocument reply = seen(config.run(fields.database(), request.build(), Map.of(), idempotent, operation));
         reply.keySet().removeAll(Set.of("$clusterTime", "operationTime"));
         return reply;
     }

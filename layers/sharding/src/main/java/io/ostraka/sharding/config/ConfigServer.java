@@ -3,6 +3,7 @@ package io.ostraka.sharding.config;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -69,11 +70,13 @@ import io.ostraka.sharding.stats.TransitionCounters;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
+import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
 
 /**
@@ -104,6 +107,7 @@ public final class ConfigServer implements AutoCloseable {
     private final ConfigServices services;
     private final PendingSteps shards;
     private final Zones zones;
+    private final ForeignShards foreign;
     private final ChunkMigrations moves;
     private final CollectionDdlCommands collectionDdl;
     private final LoadInputs loads;
@@ -166,6 +170,7 @@ public final class ConfigServer implements AutoCloseable {
                         .toBson(),
                 parts.clock(),
                 parts.ids());
+        foreign = new ForeignShards(services);
         zones = new Zones(parts.store(), services.splits());
         moves = new ChunkMigrations(
                 catalog, plans, runner, services.splits(), zones, services.settings(), driver, shards, parts.clock());
@@ -253,21 +258,24 @@ public final class ConfigServer implements AutoCloseable {
         return server;
     }
 
-    private static ObjectId clusterId(Parts parts) {
-        BsonInt32 one = new BsonInt32(1);
+    private static Optional<ObjectId> storedClusterId(Parts parts) {
         return parts.store()
-                .get("version", one)
-                .map(row -> row.getObjectId("clusterId").getValue())
-                .orElseGet(() -> {
-                    ObjectId made = parts.ids().objectId();
-                    parts.store()
-                            .commit(List.of(
-                                    new CatalogStore.Change.Put(
-                                            "version",
-                                            new BsonDocument("_id", one).append("clusterId", new BsonObjectId(made))),
-                                    ShardingSettings.enableBalanceByLoad()));
-                    return made;
-                });
+                .get("version", new BsonInt32(1))
+                .map(row -> row.getObjectId("clusterId").getValue());
+    }
+
+    private static ObjectId clusterId(Parts parts) {
+        return storedClusterId(parts).orElseGet(() -> {
+            ObjectId made = parts.ids().objectId();
+            parts.store()
+                    .commit(List.of(
+                            new CatalogStore.Change.Put(
+                                    "version",
+                                    new BsonDocument("_id", new BsonInt32(1))
+                                            .append("clusterId", new BsonObjectId(made))),
+                            ShardingSettings.enableBalanceByLoad()));
+            return made;
+        });
     }
 
     /** The cluster's own id. */
@@ -300,10 +308,23 @@ public final class ConfigServer implements AutoCloseable {
         return new ConfigServer(parts, ended);
     }
 
+    /** Returns the problem if these config servers seem to have been emptied. */
+    public Optional<String> whyEmptied() {
+        return foreign.problem();
+    }
+
+    /** The commands with which a secondary supplies routing while there is no primary. {@code applied} is its cluster time. */
+    public List<Command<?>> secondaryCommands(Supplier<BsonTimestamp> applied) {
+        return ClusterIdReporter.around(
+                new RoutingCommands(services, foreign).onSecondary(applied),
+                () -> storedClusterId(parts).orElseThrow(() -> ErrorCode.NOT_WRITABLE_PRIMARY.because("not primary")));
+    }
+
     /** The commands of a config server, for its command table. */
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>();
-        all.addAll(new RoutingCommands(services).all());
+        all.addAll(new RoutingCommands(services, foreign).all());
+        all.add(foreign.command(() -> clusterId));
         all.addAll(new ChunkCommitCommands(services, moves).all());
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());

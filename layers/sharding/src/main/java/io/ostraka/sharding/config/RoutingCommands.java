@@ -32,6 +32,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -58,18 +59,20 @@ import org.bson.BsonTimestamp;
  * { _configsvrIsChanging: "db.coll" }             →  { changing: b }   whether a change has it, or may have it yet
  * </pre>
  *
- * What it says of placement is never older than anything the asker, or who sent it, has heard from a config server ({@code $configTime}).
+ * What a primary says of placement is never older than anything the asker, or who sent it, has heard from a config server ({@code $configTime}).
  * The collections of a database are those that are tracked, each with a shard that has some of it. Without {@code full} the chunks are those changed since the version named, which the caller lays over what it has.
  */
 final class RoutingCommands {
     private static final String ROUTERS = "mongos";
 
     private final ConfigServices services;
+    private final ForeignShards foreign;
     private final Map<String, BsonDocument> pendingPings = new ConcurrentHashMap<>();
     private final SharedCall<String, Boolean> pingCommits = new SharedCall<>();
 
-    RoutingCommands(ConfigServices services) {
+    RoutingCommands(ConfigServices services, ForeignShards foreign) {
         this.services = services;
+        this.foreign = foreign;
     }
 
     List<Command<?>> all() {
@@ -100,9 +103,23 @@ final class RoutingCommands {
                         }));
     }
 
+    /** Returns the commands that a secondary runs. Each reads one snapshot, whose time {@code applied} supplies. */
+    List<Command<?>> onSecondary(Supplier<BsonTimestamp> applied) {
+        return List.of(
+                CommandSpec.internal(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse)
+                        .handle((request, _) -> withTopologyTime(routing(
+                                request, services.catalog().at(request.at().orElseGet(applied))))),
+                CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
+                        .handle((_, _) -> shards()));
+    }
+
     private BsonDocument routing(GetRoutingRequest request) {
         services.store().checkPresent();
-        ClusterCatalog catalog = request.at().map(services.catalog()::at).orElseGet(services::catalog);
+        foreign.checkNotEmptied();
+        return routing(request, request.at().map(services.catalog()::at).orElseGet(services::catalog));
+    }
+
+    private BsonDocument routing(GetRoutingRequest request, ClusterCatalog catalog) {
         BsonDocument reply = new BsonDocument();
         catalog.database(request.namespace().database()).ifPresent(row -> reply.append("database", brief(row)));
         Optional<RoutingTable> table = catalog.table(request.namespace());
@@ -146,6 +163,7 @@ final class RoutingCommands {
 
     private BsonDocument database(GetDatabaseRequest request) {
         services.store().checkPresent();
+        foreign.checkNotEmptied();
         Optional<DatabaseRow> found = services.catalog().database(request.database());
         BsonDocument reply = new BsonDocument();
         found.ifPresent(row -> reply.append("database", brief(row)));
@@ -189,6 +207,10 @@ final class RoutingCommands {
 
     private BsonDocument shards(GetShardsRequest request, Operation operation) {
         services.store().checkPresent();
+        return shards();
+    }
+
+    private BsonDocument shards() {
         List<ShardRow> shards = services.catalog().shards();
         BsonArray rows = new BsonArray();
         shards.stream().map(ShardRow::document).forEach(rows::add);

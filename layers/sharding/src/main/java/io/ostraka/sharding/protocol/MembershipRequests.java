@@ -1,6 +1,7 @@
 package io.ostraka.sharding.protocol;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.Optional;
@@ -116,6 +117,22 @@ public final class MembershipRequests {
 
         public BsonDocument toBson() {
             return new BsonDocument(NAME, new BsonString(namespace.toString()));
+        }
+    }
+
+    /** A shard's periodic request for the config servers' cluster ID, which also tells them its own. */
+    public record CheckClusterRequest(ObjectId clusterId) {
+        public static final String NAME = "_configsvrCheckCluster";
+
+        public static CheckClusterRequest parse(Fields fields) {
+            if (fields.own() instanceof BsonObjectId id) {
+                return new CheckClusterRequest(id.getValue());
+            }
+            throw ErrorCode.TYPE_MISMATCH.because("%s must be an ObjectId", NAME);
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonObjectId(clusterId));
         }
     }
 }

@@ -79,15 +79,18 @@ public final class ShardClients implements ShardCaller {
 
     /** Runs a command on a shard's primary as part of an operation. */
     public RawDocument call(ShardId shard, String database, RawDocument command, Operation operation) {
+        return client(shard).run(database, command, Map.of(), RetryPolicy.INTERNAL, operation);
+    }
+
+    public ReplicaSetClient client(ShardId shard) {
         String seeds = connectionStrings.apply(shard);
         if (seeds.isEmpty()) {
             throw HOST_UNREACHABLE.because("Shard '%s' has no members", shard);
         }
         return clients.compute(
-                        shard,
-                        (_, known) -> known != null && known.connectionString().equals(seeds)
-                                ? known
-                                : new ReplicaSetClient(client, seeds))
-                .run(database, command, Map.of(), RetryPolicy.INTERNAL, operation);
+                shard,
+                (_, known) -> known != null && known.connectionString().equals(seeds)
+                        ? known
+                        : new ReplicaSetClient(client, seeds));
     }
 }

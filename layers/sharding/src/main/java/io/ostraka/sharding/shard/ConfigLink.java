@@ -2,13 +2,16 @@ package io.ostraka.sharding.shard;
 
 import static io.ostraka.core.error.ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Timeouts;
+import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
@@ -19,9 +22,13 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonTimestamp;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** A shard's way to the config servers. */
 public final class ConfigLink {
+
+    private static final Logger LOG = LoggerFactory.getLogger(ConfigLink.class);
 
     private final ShardClients config;
     private final ClusterTimeSource time;
@@ -29,6 +36,8 @@ public final class ConfigLink {
     private volatile BsonTimestamp lastHeard;
     /** Whether what this member knew when it began to lead is not less than what the one before it had heard. */
     private volatile boolean confirmed;
+
+    private volatile Optional<String> mismatch = Optional.empty();
 
     private volatile Runnable firstContactCheck = () -> {};
 
@@ -112,19 +121,57 @@ public final class ConfigLink {
 
     private BsonDocument heard(BsonDocument command, Deadline deadline) {
         BsonDocument reply = config.call(ShardId.CONFIG, command, deadline);
-        // Earlier releases report no cluster ID.
-        if (reply.get("clusterId") instanceof BsonObjectId reported
-                && identity.get()
-                        .filter(mine -> !mine.clusterId().equals(reported.getValue()))
-                        .isPresent()) {
-            throw ErrorCode.HOST_UNREACHABLE.because(
-                    "The config servers at %s belong to another cluster than this shard. Start them on their original data, or restore a backup.",
-                    connectionString(identity));
-        }
+        checkClusterId(reply);
         if (reply.isTimestamp("operationTime")) {
             lastHeard = reply.getTimestamp("operationTime");
             time.configHeard(lastHeard);
         }
+        return reply;
+    }
+
+    /** Throws HostUnreachable for a reply from another cluster. Earlier releases report no cluster ID. */
+    private void checkClusterId(BsonDocument reply) {
+        if (!(reply.get("clusterId") instanceof BsonObjectId reported)) {
+            return;
+        }
+        mismatch = identity.get()
+                .filter(mine -> !mine.clusterId().equals(reported.getValue()))
+                .map(
+                        mine -> "The config servers at " + mine.configConnectionString()
+                                + " belong to another cluster than this shard. Start them on their original data, or restore a backup.");
+        mismatch.ifPresent(reason -> {
+            throw ErrorCode.HOST_UNREACHABLE.because("%s", reason);
+        });
+    }
+
+    /** Compares cluster IDs with the config servers, so that both sides notice if those were emptied. */
+    public void checkCluster(Operation operation) {
+        boolean known = mismatch.isPresent();
+        try {
+            identity.get()
+                    .ifPresent(mine -> checkClusterId(config.call(
+                            ShardId.CONFIG,
+                            new CheckClusterRequest(mine.clusterId()).toBson(),
+                            operation.deadline().atMost(Timeouts.PRIMARY.millis()))));
+        } catch (CommandException e) {
+            if (!known && mismatch.isPresent()) {
+                LogEvent.log(LOG.atError(), 20_008_211, "{reason}", e.getMessage());
+            }
+        }
+    }
+
+    /** Returns the error if the last reply came from another cluster's config servers. */
+    public Optional<String> mismatch() {
+        return mismatch;
+    }
+
+    /** Returns the most recent config secondary's reply, or empty if the config servers have a primary. It can be out of date. */
+    Optional<BsonDocument> askSecondaryIfNoPrimary(BsonDocument request, Operation operation) {
+        Optional<BsonDocument> reply = config.client(ShardId.CONFIG)
+                .tryAnyMember(RawDocument.of(request), 0, operation)
+                .filter(member -> !member.needsPrimary())
+                .map(member -> member.reply().toBson());
+        reply.ifPresent(this::checkClusterId);
         return reply;
     }
 

@@ -432,7 +432,7 @@ public final class RangeDeleter {
             }
             if (!clean) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "The recipient has orphaned documents of '%s' in the range that are not scheduled for deletion. To discard them, dump the collection through a router, drop it and reload it.",
+                        "The recipient has orphaned documents of '%s' in the range that are not scheduled for deletion. After a forced rejoin, they can be the only copies. See docs/runbooks/rejoin.md.",
                         entry.get().namespace());
             }
         } catch (StorageFailure e) {

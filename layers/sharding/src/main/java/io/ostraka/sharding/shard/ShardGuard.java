@@ -169,7 +169,9 @@ public final class ShardGuard implements PlacementGuard {
             checkVersion(operation, namespace, PlacementVersion.of(version.get()));
         }
         Optional<RawDocument> database = operation.options().databaseVersion();
-        if (database.isPresent()) {
+        if (database.isPresent()
+                && !servesWithoutConfigPrimary(
+                        operation, namespace, database.get().toBson())) {
             checkDatabase(operation, namespace.database(), database.get().toBson());
             if (version.isPresent()
                     && parts().snapshots().catalog().find(namespace).isEmpty()) {
@@ -450,6 +452,30 @@ public final class ShardGuard implements PlacementGuard {
                         "Shard version mismatch for %s: this shard has %s, but the request has %s",
                         namespace, mine, received)
                 .with(fields);
+    }
+
+    /**
+     * Whether a request can use an untracked collection although the config servers have no primary. A secondary's reply can be out
+     * of date, so it is never cached, and never shows that a collection is absent. It suffices for a collection that is here,
+     * because a collection becomes tracked before it moves.
+     */
+    private boolean servesWithoutConfigPrimary(Operation operation, Namespace namespace, BsonDocument received) {
+        String database = namespace.database();
+        BooleanSupplier isHere = () -> parts().snapshots()
+                .catalog()
+                .find(namespace)
+                .filter(entry -> entry.ownership().isEmpty())
+                .isPresent();
+        return !known(database).equals(Optional.of(received))
+                && !closed.containsKey(database)
+                && isHere.getAsBoolean()
+                && parts().config()
+                        .askSecondaryIfNoPrimary(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation)
+                        .filter(reply -> !reply.getBoolean("tracked").getValue())
+                        .map(reply -> reply.getDocument("database", new BsonDocument()))
+                        .filter(row -> isPrimaryShard(row) && received.equals(row.get("version")))
+                        .isPresent()
+                && isHere.getAsBoolean();
     }
 
     private void checkDatabase(Operation operation, String database, BsonDocument received) {

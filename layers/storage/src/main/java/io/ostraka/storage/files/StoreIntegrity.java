@@ -239,7 +239,6 @@ public final class StoreIntegrity {
     }
 
     public static IOException damaged(Path file, String problem) {
-        return new IOException(
-                file + " " + problem + ". Resync this member or restore a backup; see docs/runbooks/damaged-file.md");
+        return new IOException(file + " " + problem + ". See docs/runbooks/damaged-file.md");
     }
 }

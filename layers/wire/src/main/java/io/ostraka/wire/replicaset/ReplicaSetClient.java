@@ -13,6 +13,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.StartedCommand;
+import io.ostraka.wire.replicaset.ReplicaSetTopology.MemberState;
 import io.ostraka.wire.transport.HostAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -54,6 +55,9 @@ public final class ReplicaSetClient {
     private volatile String discoveredThrough;
 
     private volatile ReplicaSetTopology topology = ReplicaSetTopology.UNKNOWN;
+
+    /** Whether {@link #tryAnyMember} last found only secondaries. A silent primary would otherwise delay each call. */
+    private volatile boolean withoutPrimary;
 
     /** Creates a client for {@code name/host:port,host:port}. Without a name, the first member that replies supplies it. */
     public ReplicaSetClient(ClusterClient client, String connectionString) {
@@ -328,6 +332,42 @@ public final class ReplicaSetClient {
                         preference.raw().toBson(), connectionString);
             }
             operation.sleep(RETRY_INTERVAL);
+        }
+    }
+
+    /**
+     * Tries a read-only command in {@code admin} without waiting for an election: on the primary, or if there is none, on the most
+     * recent secondary. If the result is empty, the caller runs the command as usual, which waits and reports errors.
+     *
+     * @param minTime the cluster time that a secondary must have applied
+     */
+    public Optional<MemberReply> tryAnyMember(RawDocument command, long minTime, Operation operation) {
+        String member = primaryFirst().getFirst();
+        try {
+            if (!withoutPrimary) {
+                return Optional.of(new MemberReply(member, true, client.run(member, "admin", command, operation)));
+            }
+        } catch (CommandException error) {
+            operation.checkAlive();
+            if (!RetryPolicy.IDEMPOTENT.allowsRetry(error)) {
+                return Optional.empty();
+            }
+            topology = ReplicaSetTopology.UNKNOWN;
+        }
+        Optional<MemberState> newest =
+                topology(false, running -> running.await(operation), operation).newestWithoutPrimary();
+        withoutPrimary = newest.isPresent();
+        RawDocument request = new RawBuilder(command.size() + 64)
+                .elements(command)
+                .put("$readPreference", new BsonDocument("mode", new BsonString("secondaryPreferred")))
+                .build();
+        try {
+            return newest.filter(secondary -> Long.compareUnsigned(secondary.appliedTime(), minTime) >= 0)
+                    .map(secondary -> new MemberReply(
+                            secondary.host(), false, client.run(secondary.host(), "admin", request, operation)));
+        } catch (CommandException error) {
+            operation.checkAlive();
+            return Optional.empty();
         }
     }
 

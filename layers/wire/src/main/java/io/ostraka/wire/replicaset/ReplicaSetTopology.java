@@ -17,6 +17,7 @@ import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** The state of a replica set's readable members at one time, for server selection. */
@@ -27,7 +28,8 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     private static final long MAX_AGE_NANOS = 2_000_000_000L;
     static final long PROBE_TIMEOUT_MILLIS = 2_000;
 
-    record MemberState(String host, boolean primary, BsonDocument tags, long lastWriteMillis, long pingMillis) {}
+    record MemberState(
+            String host, boolean primary, BsonDocument tags, long lastWriteMillis, long appliedTime, long pingMillis) {}
 
     /** Returns a member's state, or empty if it cannot serve reads. */
     static Optional<MemberState> probe(ClusterClient client, String host, Clock clock) {
@@ -47,6 +49,10 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
                 primary,
                 reply.getDocument("tags", new BsonDocument()),
                 written,
+                reply.getDocument("lastWrite", new BsonDocument())
+                        .getDocument("opTime", new BsonDocument())
+                        .getTimestamp("ts", new BsonTimestamp())
+                        .getValue(),
                 (clock.nanos() - sent) / 1_000_000));
     }
 
@@ -64,6 +70,13 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
             operation.checkAlive();
             return new BsonDocument();
         }
+    }
+
+    /** Returns the secondary that has applied the most, unless there is a primary. A removed member is behind any that knows of its removal. */
+    Optional<MemberState> newestWithoutPrimary() {
+        return members.stream().anyMatch(MemberState::primary)
+                ? Optional.empty()
+                : members.stream().max(Comparator.comparing(MemberState::appliedTime, Long::compareUnsigned));
     }
 
     boolean isDueForRefresh(Clock clock) {

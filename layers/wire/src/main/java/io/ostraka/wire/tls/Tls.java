@@ -3,24 +3,37 @@ package io.ostraka.wire.tls;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.INVALID_SSL_CONFIGURATION;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import java.io.ByteArrayInputStream;
 import java.io.IOException;
+import java.io.InputStream;
+import java.io.OutputStream;
 import java.net.InetAddress;
 import java.net.Socket;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.security.DigestInputStream;
 import java.security.GeneralSecurityException;
 import java.security.KeyStore;
+import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
+import java.time.Instant;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.HexFormat;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import javax.naming.InvalidNameException;
 import javax.naming.ldap.LdapName;
 import javax.naming.ldap.Rdn;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
+import javax.net.ssl.SSLEngine;
 import javax.net.ssl.SSLParameters;
 import javax.net.ssl.SSLPeerUnverifiedException;
 import javax.net.ssl.SSLSession;
@@ -36,7 +49,7 @@ public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     private static final Set<String> MEMBERSHIP_ATTRIBUTES = Set.of("O", "OU", "DC");
 
-    private record Context(SSLContext ssl, PeerValidator validator, String subject) {}
+    private record Context(SSLContext ssl, PeerValidator validator, String subject, Instant expiry) {}
 
     private record Contexts(Context incoming, Context outgoing) {}
 
@@ -44,17 +57,101 @@ public final class Tls {
     private volatile TlsMode mode;
     private volatile Contexts contexts;
 
+    /** The contents of the files when they were last loaded, or a little earlier. */
+    private List<String> loadedFiles;
+
+    private volatile Optional<String> reloadFailure = Optional.empty();
+
     /** Reads the files. Throws InvalidSSLConfiguration if one is unusable. */
     public Tls(TlsSettings settings) {
         this.settings = settings;
         mode = settings.mode();
+        loadedFiles = readFiles();
         contexts = load(settings);
     }
 
     /** Reads the files again. If one is unusable, throws InvalidSSLConfiguration and keeps the current certificates. */
     public synchronized void rotateCertificates(String message) {
-        contexts = load(settings);
+        use(readFiles(), load(settings), message);
+    }
+
+    private void use(List<String> files, Contexts loaded, String message) {
+        contexts = loaded;
+        loadedFiles = files;
+        reloadFailure = Optional.empty();
         LogEvent.log(LOG.atInfo(), 20_000_252, "Certificate rotation completed: {message}", message);
+    }
+
+    /**
+     * Loads the files if any has changed. If they are unusable, it keeps the current certificates and tries again at the next call.
+     * All members get a renewed certificate at once, so one with which they could no longer connect counts as unusable.
+     *
+     * @param host the name by which other members reach this process
+     */
+    public synchronized void reloadIfChanged(String host) {
+        List<String> files = readFiles();
+        if (files.equals(loadedFiles)) {
+            reloadFailure = Optional.empty();
+            return;
+        }
+        try {
+            Contexts loaded = load(settings);
+            Optional<String> failure = connectToSelf(loaded, host);
+            if (failure.isPresent() && connectToSelf(contexts, host).isEmpty()) {
+                throw INVALID_SSL_CONFIGURATION.because(
+                        "Members could not connect to %s with the new TLS certificates: %s. To load them anyway, run rotateCertificates.",
+                        host, failure.get());
+            }
+            use(files, loaded, "the files have changed");
+        } catch (CommandException e) {
+            String reason = e.getMessage() + " The previous certificates stay in use.";
+            if (!reloadFailure.equals(Optional.of(reason))) {
+                LogEvent.log(LOG.atWarn(), 20_008_210, "{reason}", reason);
+            }
+            reloadFailure = Optional.of(reason);
+        }
+    }
+
+    private Optional<String> connectToSelf(Contexts candidate, String host) {
+        SSLEngine client = candidate.outgoing().ssl().createSSLEngine(host, 0);
+        client.setSSLParameters(forClient(client.getSSLParameters()));
+        SSLEngine server = candidate.incoming().ssl().createSSLEngine();
+        server.setSSLParameters(forServer(server.getSSLParameters()));
+        return TrialHandshake.failure(client, server);
+    }
+
+    /** Compares contents, because replacing a file or a link can leave its time and size unchanged. */
+    private List<String> readFiles() {
+        return Stream.concat(
+                        Stream.of(settings.incoming(), settings.outgoing())
+                                .flatMap(endpoint -> Stream.concat(
+                                        Stream.of(endpoint.certificateKeyFile()), endpoint.caFile().stream())),
+                        settings.crlFile().stream())
+                .distinct()
+                .map(Tls::digest)
+                .toList();
+    }
+
+    private static String digest(Path file) {
+        try (InputStream in = Files.newInputStream(file);
+                DigestInputStream digesting = new DigestInputStream(in, MessageDigest.getInstance("SHA-256"))) {
+            digesting.transferTo(OutputStream.nullOutputStream());
+            return HexFormat.of().formatHex(digesting.getMessageDigest().digest());
+        } catch (IOException | GeneralSecurityException unreadable) {
+            return ""; // Loading reports the reason.
+        }
+    }
+
+    /** Returns why the changed files are not in use. */
+    public Optional<String> reloadFailure() {
+        return reloadFailure;
+    }
+
+    /** Returns when the first of the certificates in use expires. */
+    public Instant expiry() {
+        Contexts current = contexts;
+        return Collections.min(
+                List.of(current.incoming().expiry(), current.outgoing().expiry()));
     }
 
     private static Contexts load(TlsSettings settings) {
@@ -88,7 +185,8 @@ public final class Tls {
         PeerValidator validator = new PeerValidator(endpoint.caFile(), settings);
         SSLContext ssl = SSLContext.getInstance("TLS");
         ssl.init(keys.getKeyManagers(), new TrustManager[] {validator}, null);
-        return new Context(ssl, validator, SubjectName.of(chain[0]));
+        return new Context(
+                ssl, validator, SubjectName.of(chain[0]), chain[0].getNotAfter().toInstant());
     }
 
     public TlsMode mode() {
@@ -133,11 +231,14 @@ public final class Tls {
     public SSLSocket connect(Socket socket, String host) throws IOException {
         SSLSocket secured = (SSLSocket)
                 contexts.outgoing().ssl().getSocketFactory().createSocket(socket, host, socket.getPort(), true);
-        SSLParameters parameters = secured.getSSLParameters();
+        return handshake(secured, forClient(secured.getSSLParameters()));
+    }
+
+    private SSLParameters forClient(SSLParameters parameters) {
         if (!settings.allowInvalidHostnames() && !settings.allowInvalidCertificates()) {
             parameters.setEndpointIdentificationAlgorithm("HTTPS");
         }
-        return handshake(secured, parameters);
+        return parameters;
     }
 
     private SSLSocket handshake(SSLSocket socket, SSLParameters parameters) throws IOException {

@@ -129,7 +129,7 @@ class DiagnosisTest {
             console.cluster.faults().stop("config");
             assertThat(console.awaitProblem("noPrimary", "", () -> {})).containsEntry("title", "config has no primary");
             assertThat(console.overview("shards")).hasSize(2);
-            assertThat(console.http.get("health/ready").statusCode()).isEqualTo(503);
+            assertThat(console.http.get("health/ready").statusCode()).isEqualTo(200);
             assertThat(console.http.get("health/live").statusCode()).isEqualTo(200);
         }
     }

@@ -309,7 +309,10 @@ class MonitorCommandsTest {
                         .lines()
                         .map(line -> line.split("[ {]", -1)[0])
                         .distinct())
-                .containsAll(Stream.concat(declared, alerted).toList())
+                // HttpsTest sees these two, which a healthy process without TLS lacks.
+                .containsAll(Stream.concat(declared, alerted)
+                        .filter(name -> !name.matches("ostraka_(problem|certificate_.*)"))
+                        .toList())
                 .contains("ostraka_jvm_memory_used_bytes");
     }
 

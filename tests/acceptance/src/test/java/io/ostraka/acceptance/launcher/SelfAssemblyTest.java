@@ -90,7 +90,14 @@ class SelfAssemblyTest {
             documents.insertOne(new Document());
             assertThat(documents.countDocuments()).isEqualTo(2);
             assertThat(replacement.output()).doesNotContain("Created the user root");
+            replacement.kill();
         }
+        processes.get(1).kill();
+
+        ChildProcess emptied = member(0, "third-disk", options);
+        member(1, "fourth-disk", options);
+        awaitLog(emptied, "'" + host(2) + "' has data of replica set rs. Keep that data");
+        assertThat(emptied.output()).doesNotContain("empty data directory");
     }
 
     @Test

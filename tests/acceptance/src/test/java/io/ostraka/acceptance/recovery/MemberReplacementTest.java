@@ -236,7 +236,7 @@ class MemberReplacementTest {
         Node copy = members.restart(nodes.get(1));
         Node original = members.restart(nodes.get(2));
         Awaiting.await(() -> copy.process().member().set().state() == MemberState.RECOVERING);
-        assertThat(original.admin().run("{replSetGetStatus: 1}").toJson()).contains("empty data directory");
+        assertThat(original.admin().run("{replSetGetStatus: 1}").toJson()).contains("A copy of another member");
     }
 
     private static void redirect(Node from, Node to, String address) {

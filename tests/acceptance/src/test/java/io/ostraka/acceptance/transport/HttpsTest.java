@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.Http;
 import java.io.IOException;
@@ -51,6 +52,21 @@ class HttpsTest {
                             .getPeerPrincipal()
                             .getName())
                     .isEqualTo("CN=second");
+            assertThat(later.get("metrics").body()).containsPattern("certificate_expiry_timestamp_seconds.* 4.73.*E9");
+
+            Files.writeString(certificate, "truncated");
+            Awaiting.await(() -> certified.get("metrics").body().contains("code=\"certificateNotLoaded\""));
+            Files.write(
+                    certificate, Files.readAllBytes(authority.issue("CN=third").file()));
+            Awaiting.await(() -> !certified.get("metrics").body().contains("certificateNotLoaded"));
+            try (Http latest = connect(user, url)) {
+                assertThat(latest.get("metrics")
+                                .sslSession()
+                                .orElseThrow()
+                                .getPeerPrincipal()
+                                .getName())
+                        .isEqualTo("CN=third");
+            }
         }
     }
 

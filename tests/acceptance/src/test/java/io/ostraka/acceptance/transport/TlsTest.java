@@ -174,6 +174,35 @@ class TlsTest {
     }
 
     @Test
+    void changedFilesAreLoadedUnlessTheyAreUnusable() throws Exception {
+        try (var server = new TransportServer(member + " --tlsAllowConnectionsWithoutCertificates")) {
+            Tls tls = server.security().tls().orElseThrow();
+            var first = tls.serverContext();
+            tls.reloadIfChanged("127.0.0.1");
+            assertThat(tls.serverContext()).isSameAs(first);
+
+            Files.writeString(certificate, "truncated");
+            tls.reloadIfChanged("127.0.0.1");
+            assertThat(tls.reloadFailure()).get().asString().contains("contains no certificate");
+
+            Files.write(
+                    certificate,
+                    Files.readAllBytes(
+                            new TestAuthority(directory).issue("CN=untrusted").file()));
+            tls.reloadIfChanged("127.0.0.1");
+            assertThat(tls.reloadFailure()).get().asString().contains("Members could not connect");
+            assertThat(pingWithoutCertificate(server)).isEqualTo(MEMBER);
+
+            Files.write(
+                    certificate,
+                    Files.readAllBytes(authority.issue("CN=renewed").file()));
+            tls.reloadIfChanged("127.0.0.1");
+            assertThat(tls.reloadFailure()).isEmpty();
+            assertThat(pingWithoutCertificate(server)).isEqualTo("CN=renewed");
+        }
+    }
+
+    @Test
     void aRevocationListWithAWrongSignatureIsUnusable() throws Exception {
         TestAuthority namesake = new TestAuthority(directory);
         Path list = namesake.revoke(namesake.issue(APPLICATION));

@@ -92,7 +92,7 @@ public final class RestoreJob {
     public void run(Path target) throws IOException {
         if (Files.exists(target.resolve(UNFINISHED))) {
             throw new BackupException(
-                    target + " holds a restore that was interrupted or is still running. Empty it, or choose another.");
+                    target + " holds a restore that was interrupted or is still running. Choose an empty directory.");
         }
         Archive.requireEmpty(target);
         if (archive.store().contains(target)) {

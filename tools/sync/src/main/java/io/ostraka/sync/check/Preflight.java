@@ -78,8 +78,8 @@ public record Preflight(Sides sides, Findings findings) {
                 .keySet();
         others.stream()
                 .filter(wanted::containsKey)
-                .forEach(namespace ->
-                        findings.error(namespace + " already exists on the target. Drop it, or use --exclude."));
+                .forEach(namespace -> findings.error(
+                        namespace + " already exists on the target. Rename it there, or use --exclude."));
         others.stream()
                 .filter(namespace -> !wanted.containsKey(namespace))
                 .findFirst()

@@ -45,14 +45,9 @@ public final class RejoinCheck {
                                 shard.id(), namespace);
                     }
                 });
-                checkShard(catalog, shard.id(), state, "add force: true to rejoinCluster");
+                checkShard(catalog, shard.id(), state);
             }
         }
-    }
-
-    /** Throws IllegalOperation if a {@code shardingState} reply shows other owned ranges than the catalog. */
-    static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state) {
-        checkShard(catalog, shard, state, "add force: true to addShard");
     }
 
     /** Returns the command with which a shard's survivor checks itself before a forced reconfiguration. */
@@ -60,12 +55,13 @@ public final class RejoinCheck {
         return CommandSpec.internal(
                         CheckOwnershipRequest.NAME, CommandRequirements.Kind.CONTROL, CheckOwnershipRequest::parse)
                 .handle((request, _) -> {
-                    checkShard(catalog, request.shard(), request.toBson(), "accept the loss by recovering from a copy");
+                    checkShard(catalog, request.shard(), request.toBson());
                     return new BsonDocument();
                 });
     }
 
-    private static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state, String override) {
+    /** Throws IllegalOperation if a {@code shardingState} reply shows other owned ranges than the catalog. */
+    static void checkShard(ClusterCatalog catalog, ShardId shard, BsonDocument state) {
         if (!(state.get("ownedRanges") instanceof BsonDocument checksums)) {
             return; // An earlier release does not report them.
         }
@@ -76,8 +72,8 @@ public final class RejoinCheck {
                             .filter(table -> table.rangesOf(shard).checksum() != reported.getValue())
                             .isPresent()) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or %s; see docs/runbooks/rejoin.md.",
-                        shard, collection.namespace(), override);
+                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or see docs/runbooks/rejoin.md.",
+                        shard, collection.namespace());
             }
         }
     }
@@ -109,7 +105,7 @@ public final class RejoinCheck {
                     .toBson();
         } catch (CommandException e) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "Cannot compare this config server's metadata with shard '%s': %s. Start the shard, or add force: true to rejoinCluster.",
+                    "Cannot compare this config server's metadata with shard '%s': %s. Start the shard. If it has moved, see docs/runbooks/rejoin.md.",
                     shard.id(), String.valueOf(e.getMessage()));
         }
     }

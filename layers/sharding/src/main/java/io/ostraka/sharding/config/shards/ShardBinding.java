@@ -51,7 +51,7 @@ record ShardBinding(ConfigServices services, Supplier<ObjectId> clusterId) {
         if (authority != Authority.FORCE
                 && !call(primary, "shardingState", operation.deadline()).containsKey("clusterId")) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "%s does not have the data of shard '%s'. Start it on that data, or add force: true to addShard to continue without the shard's documents.",
+                    "%s does not have the data of shard '%s'. Start it on that data. If the data is lost, see docs/runbooks/rejoin.md.",
                     primary, known.id());
         }
         probe().checkAbandoned(known.set(), known.hosts(), hosts, operation);

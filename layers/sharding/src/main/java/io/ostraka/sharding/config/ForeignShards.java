@@ -1,0 +1,62 @@
+package io.ostraka.sharding.config;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
+import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Notices shards of another cluster that use these config servers. If these have no shards of their own, they were emptied, and
+ * would otherwise report every database as missing. Thread-safe.
+ */
+@NullMarked
+final class ForeignShards {
+    /** Covers several of a shard's checks. */
+    private static final long MEMORY_MILLIS = 35_000;
+
+    private final ConfigServices services;
+    private volatile @Nullable Deadline seenUntil;
+
+    ForeignShards(ConfigServices services) {
+        this.services = services;
+    }
+
+    Command<?> command(Supplier<ObjectId> clusterId) {
+        return CommandSpec.internal(
+                        CheckClusterRequest.NAME, CommandRequirements.Kind.CONTROL, CheckClusterRequest::parse)
+                .handle((request, _) -> {
+                    if (!request.clusterId().equals(clusterId.get())) {
+                        seenUntil = Deadline.in(services.clock(), MEMORY_MILLIS);
+                    }
+                    return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()));
+                });
+    }
+
+    /** Returns the problem, if these config servers seem to have been emptied. */
+    Optional<String> problem() {
+        Deadline until = seenUntil;
+        return until != null
+                        && !until.hasPassed()
+                        && services.catalog().shards().isEmpty()
+                ? Optional.of(
+                        "The config servers are empty, but shards of an existing cluster use them. Start them on their original data, or restore a backup. See docs/runbooks/rejoin.md.")
+                : Optional.empty();
+    }
+
+    /** Throws ShardingStateNotInitialized if there is a {@link #problem}. */
+    void checkNotEmptied() {
+        problem().ifPresent(reason -> {
+            throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because("%s", reason);
+        });
+    }
+}
