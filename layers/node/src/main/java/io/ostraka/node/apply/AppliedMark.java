@@ -66,7 +66,7 @@ public final class AppliedMark implements AutoCloseable {
         if (Long.compareUnsigned(recovered.time(), time) < 0) {
             throw new FolderRefused("The store in " + store + " ends at entry "
                     + recovered.position().index()
-                    + ", but this member had applied entry " + position.index()
+                    + ", but according to " + path + " this member had applied entry " + position.index()
                     + ". That directory, its journal (*.journal, *.log) or the Raft log in raft/ is missing, damaged or an older copy."
                     + " Put the files back, or see docs/runbooks/damaged-file.md.");
         }
