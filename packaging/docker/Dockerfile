@@ -13,6 +13,8 @@ RUN apt-get update && apt-get install --yes --no-install-recommends curl jq open
 COPY --from=unpack /opt/ostraka /opt/ostraka
 ENV PATH=/opt/ostraka/bin:$PATH LANG=C.UTF-8
 USER 10001
+# Fails the build if the runtime needs a newer C library than this base has.
+RUN ostraka version
 VOLUME /data/db
 EXPOSE 27017
 ENTRYPOINT ["ostraka"]

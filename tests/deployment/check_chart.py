@@ -92,6 +92,8 @@ def install():
     Path("values.json").write_text(json.dumps(VALUES))
     other_branches = "serviceMonitor.enabled=true,serviceMonitor.secret=s,antiAffinity.required=false"
     helm("lint", "--strict", CHART, "--values=values.json", "--set", other_branches)
+    laptop = f"--values={CHART}/values-laptop.yaml"
+    helm("lint", "--strict", CHART, "--values=values.json", laptop, "--set=enabled=true")
     helm("install", "db", CHART, "--values=values.json", "--wait", "--timeout=10m")
     assert_rejected("shards=0", "schema")
     assert_rejected("shard.members=5", "cannot change")
@@ -154,6 +156,7 @@ def roll_back():
     """A release that cannot start takes down one member, which a rollback repairs."""
     assert_rejected("shard.extraArgs={--misspelled}", "post-upgrade", "--timeout=45s")
     wait_for("the failed start", lambda: any("misspelled" in log.read_text() for log in Path().glob("db-shard0-*")))
+    wait_for("the hook's reason", lambda: any("is not ready" in log.read_text() for log in Path().glob("db-hook-*")))
     helm("rollback", "db", "--timeout=10m")
     assert len(set(node.stopped)) == 1, node.stopped
     node.stopped.clear()

@@ -1,7 +1,7 @@
 image:
   # Required: where you pushed the image of packaging/docker/Dockerfile.
   repository: ""
-  # Defaults to the chart's appVersion.
+  # Defaults to the chart's appVersion. Set a number with --set-string.
   tag: ""
   pullSecrets: []
 
@@ -15,7 +15,8 @@ shards: 2
 # For example {shard0: [eu], shard1: [us]}. The chart never removes a shard from a zone.
 zones: {}
 
-# The members and storage of a replica set cannot change after the installation.
+# The members and storage of a replica set cannot change after the installation. Each role also takes a nodeSelector.
+# A server sizes itself by its memory limit, so raise the limit and not only the request.
 config:
   members: 3
   storage: 10Gi
@@ -38,8 +39,15 @@ jobResources: {requests: {cpu: 100m}, limits: {memory: 1Gi}}
 antiAffinity: {required: true, topologyKey: kubernetes.io/hostname}
 nodeSelector: {}
 tolerations: []
-# A change restarts the servers in order, for example to load a renewed certificate.
+priorityClassName: ""
+# Leaves the user and group IDs to the platform, as OpenShift requires.
+assignedUserIds: false
+podLabels: {}
+# A change restarts the servers in order. Set a number with --set-string.
 podAnnotations: {}
+jobAnnotations: {}
+# A rollout fails if one step, such as the restart of a pod, takes longer.
+rolloutStepSeconds: 3600
 # Environment variables of all containers.
 env: {}
 clusterDomain: cluster.local
@@ -54,8 +62,11 @@ backup:
   # A cron schedule, which enables backups.
   schedule: ""
   # A Secret with the username and password of a user in admin with the role backup.
-  # For S3, add AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION.
+  # For S3, add AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, and ca.crt for a private CA.
   secret: ""
+  # An existing service account for the backups, as for EKS Pod Identity.
+  serviceAccountName: ""
+  deadlineSeconds: 86400
   # Either s3://bucket/prefix, with the URL of the store unless it is AWS,
   to: ""
   endpoint: ""

@@ -43,30 +43,73 @@ drain() {
   done
 }
 
+# Prints why the rollout waits whenever that changes, and fails once it has not advanced for STEP_TIMEOUT seconds.
+wait_because() {
+  if [ "$1" != "${reason:-}" ]; then echo "Waiting: $1"; fi
+  reason=$1
+  if ((SECONDS > STEP_TIMEOUT)); then
+    echo "The rollout has stopped: $1. Correct the cause and repeat the upgrade, or run helm rollback." >&2
+    exit 1
+  fi
+}
+
+# Prints what the first pod that is not ready reports about itself.
+why_not_ready() {
+  local name address
+  read -r name address < <(jq -r 'first(.[] | select(.ready | not)) | "\(.name) \(.address)"' <<< "$1")
+  if [[ $address = *:* ]]; then address="[$address]"; fi
+  echo "$name is not ready: $([ "$address" != null ] && curl --silent --insecure --max-time 5 "$SCHEME://$address:28017/health/ready" ||
+    echo "it does not reply; see kubectl logs $name")"
+}
+
+# Prints a replica set's primary if that reaches all members. Otherwise it prints the reason and fails.
+healthy_primary() {
+  local status
+  if ! status=$(run_on "$1/$(jq -r '[.[].name + ".\(env.DOMAIN):27017"] | join(",")' <<< "$2")" '{replSetGetStatus: 1}' 2>&1); then
+    echo "cannot check $1: ${status##*$'\n'} (a new key file needs the two-step rotation in docs/operations/tls.md)"
+    return 1
+  fi
+  status=${status##*$'\n'} # The JVM's notes precede the reply.
+  jq -r 'first(.members[] | select(.state > 2 or .state == 0) | "the primary reports \(.name) as \(.stateStr) \(.lastHeartbeatMessage // "")")
+    // first(.members[] | select(.state == 1).name | split(".")[0])' <<< "$status"
+  jq -e 'all(.members[]; .state == 1 or .state == 2)' <<< "$status" > /dev/null
+}
+
 # Restarts the outdated pods of a StatefulSet one at a time: first those that are not ready, and the primary last.
 roll_set() {
   local set pods next primary
-  echo "Waiting until $1 is up to date and ready"
+  echo "Updating $1"
+  SECONDS=0
   while sleep 3; do
     set=$(kube "$sets/$RELEASE-$1")
-    jq -e '.status.observedGeneration == .metadata.generation' <<< "$set" > /dev/null || continue
+    jq -e '.status.observedGeneration == .metadata.generation' <<< "$set" > /dev/null ||
+      { wait_because "Kubernetes has not processed the change of $1"; continue; }
     pods=$(kube "$core/pods?$selector,app.kubernetes.io/component=$1" | jq --argjson set "$set" '
       .items | select(length == $set.spec.replicas and all(.metadata.deletionTimestamp == null)) | map({
         name: .metadata.name,
+        address: .status.podIP,
         ready: any(.status.conditions[]?; .type == "Ready" and .status == "True"),
         outdated: (.metadata.labels["controller-revision-hash"] != $set.status.updateRevision)})')
-    [ -n "$pods" ] || continue
-    if jq -e 'all(.ready and (.outdated | not))' <<< "$pods" > /dev/null; then return; fi
+    [ -n "$pods" ] || { wait_because "a pod of $1 is being stopped or created"; continue; }
     if jq -e 'all(.ready)' <<< "$pods" > /dev/null; then
-      primary=$(run_on "$RELEASE-$1-0.$DOMAIN:27017" '{hello: 1}' | jq -er '.primary // .msg') || continue
-      next=$(jq -r --arg primary "${primary%%.*}" 'map(select(.outdated).name) | min_by(. == $primary)' <<< "$pods")
+      # Readiness lags by several probes. Routers and a replica set of one have no majority to lose.
+      primary=
+      if [ "$1" != router ] && (($(jq length <<< "$pods") > 1)); then
+        primary=$(healthy_primary "$1" "$pods") || { wait_because "$primary"; continue; }
+      fi
+      next=$(jq -r --arg primary "$primary" 'map(select(.outdated).name) | min_by(. == $primary) // empty' <<< "$pods")
+      [ -n "$next" ] || return 0
     else
       next=$(jq -r 'first(.[] | select(.outdated and (.ready | not)).name)' <<< "$pods")
+      [ -n "$next" ] || { wait_because "$(why_not_ready "$pods")"; continue; }
     fi
     # Unlike a deletion, an eviction respects the disruption budget.
-    if [ -n "$next" ] && kube "$core/pods/$next/eviction" \
+    if kube "$core/pods/$next/eviction" \
       --json "{\"apiVersion\": \"policy/v1\", \"kind\": \"Eviction\", \"metadata\": {\"name\": \"$next\"}}" > /dev/null; then
       echo "Restarting $next"
+      SECONDS=0
+    else
+      wait_because "the disruption budget does not allow the eviction of $next"
     fi
   done
 }
@@ -87,11 +130,12 @@ undo_drain() {
 # Waits until the named shards are registered, and adds the zones that they lack.
 await_shards() {
   local listing missing command
+  SECONDS=0
   while true; do
     listing=$(cluster '{listShards: 1}')
     missing=$(jq -r '$ARGS.positional - [.shards[]._id] | join(", ")' --args "$@" <<< "$listing")
     [ -n "$missing" ] || break
-    echo "Waiting for $missing to register; see the log of the primary"
+    wait_because "$missing has not registered; see the log of its primary"
     sleep 5
   done
   jq -c --argjson zones "$ZONES" '.shards[] | {addShardToZone: ._id, zone: (($zones[._id] // []) - (.tags // []))[]}' <<< "$listing" |

@@ -23,18 +23,31 @@ config/{{ include "ostraka.hosts" (list . "config" .Values.config.members) }}
 {{ include "ostraka.hosts" (list . "router" .Values.router.members) }}
 {{- end }}
 
+{{/* Takes (list ROOT ROLE_VALUES). After an upgrade with --reuse-values, values that are new in this chart are absent. */}}
 {{- define "ostraka.pod" -}}
+{{- $values := (index . 0).Values }}
+{{- $role := index . 1 -}}
 enableServiceLinks: false
-imagePullSecrets: {{ toJson .Values.image.pullSecrets }}
-nodeSelector: {{ toJson .Values.nodeSelector }}
-tolerations: {{ toJson .Values.tolerations }}
+imagePullSecrets: {{ toJson $values.image.pullSecrets }}
+nodeSelector: {{ merge dict ($role.nodeSelector | default dict) $values.nodeSelector | toJson }}
+tolerations: {{ toJson $values.tolerations }}
+{{- with $values.priorityClassName }}
+priorityClassName: {{ quote . }}
+{{- end }}
 securityContext:
   runAsNonRoot: true
+  {{- if not $values.assignedUserIds }}
   runAsUser: 10001
   runAsGroup: 10001
   fsGroup: 10001
+  {{- end }}
   fsGroupChangePolicy: OnRootMismatch
   seccompProfile: {type: RuntimeDefault}
+{{- end }}
+
+{{- define "ostraka.jobMetadata" -}}
+labels: {{ .Values.podLabels | default dict | toJson }}
+annotations: {{ .Values.jobAnnotations | default dict | toJson }}
 {{- end }}
 
 {{- define "ostraka.container" -}}

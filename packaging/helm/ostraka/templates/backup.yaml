@@ -15,9 +15,15 @@ spec:
   jobTemplate:
     spec:
       backoffLimit: 2
+      # A stuck backup would otherwise prevent all later ones.
+      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 86400 | int }}
       template:
+        metadata: {{- include "ostraka.jobMetadata" . | nindent 10 }}
         spec:
-          {{- include "ostraka.pod" . | nindent 10 }}
+          {{- include "ostraka.pod" (list . dict) | nindent 10 }}
+          {{- with $backup.serviceAccountName }}
+          serviceAccountName: {{ quote . }}
+          {{- end }}
           automountServiceAccountToken: false
           restartPolicy: Never
           containers:
@@ -39,7 +45,9 @@ spec:
               env:
                 - {name: ROUTERS, value: {{ include "ostraka.routers" . | quote }}}
                 {{- range list "AWS_ACCESS_KEY_ID" "AWS_SECRET_ACCESS_KEY" "AWS_REGION" }}
+                {{- if not (hasKey $.Values.env .) }}
                 - {name: {{ . }}, valueFrom: {secretKeyRef: {name: {{ quote $secret }}, key: {{ . }}, optional: true}}}
+                {{- end }}
                 {{- end }}
                 {{- include "ostraka.env" . | indent 16 }}
               resources: {{ toJson .Values.jobResources }}

@@ -33,8 +33,9 @@ spec:
   backoffLimit: 3
   ttlSecondsAfterFinished: 86400
   template:
+    metadata: {{- include "ostraka.jobMetadata" $ | nindent 6 }}
     spec:
-      {{- include "ostraka.pod" $ | nindent 6 }}
+      {{- include "ostraka.pod" (list $ dict) | nindent 6 }}
       serviceAccountName: {{ $account }}
       restartPolicy: Never
       # As process 1, bash ignores SIGTERM. A replaced job must not keep working.
@@ -48,6 +49,8 @@ spec:
             - {name: NAMESPACE, value: {{ quote $.Release.Namespace }}}
             - {name: DOMAIN, value: {{ include "ostraka.domain" $ }}}
             - {name: CONFIG_SERVERS, value: {{ include "ostraka.configServers" $ | quote }}}
+            - {name: SCHEME, value: {{ empty $.Values.tlsSecret | ternary "http" "https" }}}
+            - {name: STEP_TIMEOUT, value: {{ $.Values.rolloutStepSeconds | default 3600 | int | quote }}}
             - {name: SHARDS, value: {{ quote $.Values.shards }}}
             - {name: ZONES, value: {{ toJson $.Values.zones | quote }}}
             {{- include "ostraka.env" $ | indent 12 }}

@@ -25,11 +25,11 @@ spec:
     matchLabels: {{ toJson $labels }}
   template:
     metadata:
-      labels: {{ toJson $labels }}
+      labels: {{ merge dict $labels ($.Values.podLabels | default dict) | toJson }}
       {{- $checksum := include (print $.Template.BasePath "/settings.yaml") $ | sha256sum }}
       annotations: {{ merge (dict "ostraka.io/settings" $checksum) $.Values.podAnnotations | toJson }}
     spec:
-      {{- include "ostraka.pod" $ | nindent 6 }}
+      {{- include "ostraka.pod" (list $ $values) | nindent 6 }}
       automountServiceAccountToken: false
       terminationGracePeriodSeconds: 60
       affinity:
@@ -82,6 +82,10 @@ spec:
             - {name: mongodb, containerPort: 27017}
             - {name: metrics, containerPort: 28017}
           resources: {{ toJson $values.resources }}
+          {{- if and $router $.Values.loadBalancer.enabled }}
+          # Kubernetes removes a pod from its Service only after it has begun to stop it.
+          lifecycle: {preStop: {exec: {command: [sleep, "10"]}}}
+          {{- end }}
           startupProbe:
             httpGet: {path: /health/live, port: metrics, scheme: {{ $scheme }}}
             periodSeconds: 5

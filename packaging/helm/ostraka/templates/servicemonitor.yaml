@@ -10,6 +10,9 @@ spec:
     matchLabels: {{- include "ostraka.labels" . | nindent 6 }}
   endpoints:
     - port: metrics
+      # The alert OstrakaDown selects targets by this label.
+      relabelings:
+        - {action: replace, targetLabel: product, replacement: ostraka}
       basicAuth:
         username: {name: {{ $secret }}, key: username}
         password: {name: {{ $secret }}, key: password}
