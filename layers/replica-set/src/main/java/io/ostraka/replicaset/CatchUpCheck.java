@@ -49,9 +49,9 @@ public final class CatchUpCheck {
         if (primary.isEmpty()) {
             obstacle = "it is not in contact with a primary";
         } else if (!primary.get().reaches(set.parts().self())) {
-            obstacle = "the primary " + primary.get().host() + " cannot reach it";
+            obstacle = "the primary cannot reach it";
         } else {
-            obstacle = "it has not caught up with the primary " + primary.get().host();
+            obstacle = "it has not caught up with the primary";
             if (target == null || target.validUntil().hasPassed()) {
                 target = new Target(primary.get().appliedTime(), validUntil);
             }

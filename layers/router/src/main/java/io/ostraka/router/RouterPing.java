@@ -95,9 +95,10 @@ final class RouterPing implements Task.Step {
 
     /** A router that has reached the config servers once keeps serving without them, so it stays ready. */
     Optional<Health.Problem> problem() {
-        return failure.map(reason -> new Health.Problem(
-                "configUnreachable",
-                "This router does not reach a config server primary: " + reason,
-                !registered.isDone() && shards.cached().isEmpty()));
+        boolean ready = registered.isDone() || !shards.cached().isEmpty();
+        return failure.map(reason -> ready
+                ? Health.Problem.warning(
+                        "configUnreachable", "This router does not reach a config server primary: " + reason)
+                : Health.Problem.notReady("configUnreachable", "This router has not reached the config servers yet."));
     }
 }

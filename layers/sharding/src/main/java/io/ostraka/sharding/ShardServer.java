@@ -43,7 +43,6 @@ import io.ostraka.sharding.shard.WriteBlockCleaner;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.sharding.transaction.TransactionService;
 import io.ostraka.wire.client.ClusterClient;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -246,7 +245,7 @@ public final class ShardServer implements AutoCloseable {
         mover.start();
         term.task("write-block-cleaner").every(WriteBlockCleaner.INTERVAL, blocks::check);
         transactions.start();
-        term.task("cluster-check").interruptible().every(Duration.ofSeconds(10), config::checkCluster);
+        term.task("cluster-check").interruptible().start(Trigger.NOW, config::checkCluster);
         term.task("address-reporter")
                 .interruptible()
                 .start(Trigger.NOW, new AddressReporter(config, this::identity, member.set()));

@@ -33,7 +33,7 @@ final class MemberHealth {
     }
 
     static final String NOT_A_SHARD =
-            "This member has a shard's data, but was started without --shardsvr. As primary, it would reject the routers' requests.";
+            "This member has a shard's data, but was started without --shardsvr. As primary, it would reject the routers' requests. If the shard was removed from its cluster, remove the document shardIdentity from admin.system.version.";
 
     static boolean hasShardData(Member member) {
         try (Snapshot snapshot = member.snapshot()) {

@@ -66,7 +66,7 @@ public final class SelfAssembly implements AutoCloseable {
         if (!settings.peers().isEmpty()
                 && process.settings().kind() == MemberProcess.Kind.ALONE
                 && MemberHealth.hasShardData(process.member())) {
-            throw new StartRefused(MemberHealth.NOT_A_SHARD + " Add --shardsvr, or omit --peers for maintenance.");
+            throw new StartRefused(MemberHealth.NOT_A_SHARD + " Start it with --shardsvr, or without --peers.");
         }
         assembly.task.once(_ -> assembly.run());
         return assembly;

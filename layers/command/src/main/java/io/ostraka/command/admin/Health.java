@@ -16,6 +16,7 @@ import org.jspecify.annotations.NullMarked;
 public final class Health {
     /** {@code code} is a stable name for alerts, and {@code message} gives the cause and the remedy. */
     public record Problem(String code, String message, boolean blocksReadiness) {
+        /** The readiness probe shows the message without a login, so it must not name hosts or data. */
         public static Problem notReady(String code, String message) {
             return new Problem(code, message, true);
         }

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.Collections;
 import java.util.List;
+import java.util.Objects;
 import org.bson.BsonDocument;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
@@ -83,9 +84,9 @@ public final class ShardKeyBounds {
             throw BAD_VALUE.because("Bound %s is not a prefix of shard key %s", prefix, pattern);
         }
         BsonDocument whole = extend(prefix);
-        fields.forEach(field -> field.checkPossible(whole.get(field.name()), pattern));
+        fields.forEach(field -> field.checkPossible(Objects.requireNonNull(whole.get(field.name())), pattern));
         for (ShardKeyField field : fields) {
-            BsonType type = whole.get(field.name()).getBsonType();
+            BsonType type = Objects.requireNonNull(whole.get(field.name())).getBsonType();
             if (field.hashed() && type != BsonType.INT64 && type != BsonType.MIN_KEY && type != BsonType.MAX_KEY) {
                 throw BAD_VALUE.because(
                         "Field '%s' is hashed: its bound must be a NumberLong, MinKey or MaxKey", field.name());

@@ -24,7 +24,8 @@ public record Trigger(CompletableFuture<?> event, Duration timeout) {
         return new Trigger(event, FOREVER);
     }
 
+    @SuppressWarnings("ReferenceEquality") // The constant is a marker.
     boolean hasEvent() {
-        return !event.equals(NO_EVENT);
+        return event != NO_EVENT;
     }
 }

@@ -151,7 +151,13 @@ public final class NodeCommands {
         StoredConcerns concerns = member.concerns();
         all.add(AdminSpecs.GET_DEFAULT_RW_CONCERN
                 .withParser(fields -> fields.bool("inMemory", false))
-                .handle((_, _) -> shown(concerns.row(), member)));
+                .handle((_, operation) -> {
+                    // A router must not take the defaults of an empty, removed or lagging member for the primary's.
+                    if (operation.client().ofCluster()) {
+                        StateGate.checkRead(member.set(), operation);
+                    }
+                    return shown(concerns.row(), member);
+                }));
         all.add(StateGate.of(
                 AdminSpecs.SET_DEFAULT_RW_CONCERN
                         .withParser(ConcernDefaults::parse)

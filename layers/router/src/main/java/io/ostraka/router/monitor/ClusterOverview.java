@@ -49,7 +49,9 @@ final class ClusterOverview {
     Document build(String self) {
         ReplicaSetHealth config = ReplicaSetHealth.of(probe, ShardId.CONFIG);
         boolean hasMetadata = config.primary().isPresent()
-                && probe.services.config().mismatch().isEmpty();
+                && probe.services.config().mismatch().isEmpty()
+                && config.problems().stream()
+                        .noneMatch(found -> found.getString("code").equals("otherCluster"));
         List<ShardId> ids =
                 hasMetadata ? probe.shards() : probe.services.shards().cached();
         health.put(ShardId.CONFIG, config);

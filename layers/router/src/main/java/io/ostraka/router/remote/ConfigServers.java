@@ -13,6 +13,7 @@ import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.BiFunction;
 import java.util.function.Predicate;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 
@@ -78,9 +79,13 @@ public final class ConfigServers {
         if (reported == null) {
             return;
         }
-        clusterId.compareAndSet(null, reported);
+        // A cluster without shards may itself be the emptied one.
+        if (reply.containsKey("database")
+                || !reply.getArray("shards", new BsonArray()).isEmpty()) {
+            clusterId.compareAndSet(null, reported);
+        }
         mismatch = Optional.of(set.connectionString())
-                .filter(_ -> !reported.equals(clusterId.get()))
+                .filter(_ -> clusterId.get() != null && !reported.equals(clusterId.get()))
                 .map(
                         servers -> "The config servers at " + servers
                                 + " now belong to another cluster. Start them on their original data, or restore a backup. To use the new cluster, restart this router.");

@@ -148,7 +148,11 @@ public final class AccountCache {
 
         private void load(Operation operation) {
             long lookupSequence = nextSequence();
-            update(directory.find(name, operation).filter(found -> found.id().equals(id)), lookupSequence);
+            update(
+                    directory
+                            .findAgain(name, operation)
+                            .filter(found -> found.id().equals(id)),
+                    lookupSequence);
         }
 
         private void update(Optional<Account> account, long lookupSequence) {

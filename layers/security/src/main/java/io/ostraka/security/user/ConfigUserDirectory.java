@@ -40,16 +40,24 @@ public final class ConfigUserDirectory implements UserDirectory {
 
     @Override
     public Optional<Account> find(QualifiedName user, Operation operation) {
+        return find(user, /* existed= */ false, operation);
+    }
+
+    @Override
+    public Optional<Account> findAgain(QualifiedName user, Operation operation) {
+        return find(user, /* existed= */ true, operation);
+    }
+
+    private Optional<Account> find(QualifiedName user, boolean existed, Operation operation) {
         RawDocument request = new RawBuilder()
                 .put("usersInfo", user.toBson("user"))
                 .put("showCredentials", true)
                 .put("showPrivileges", true)
                 .put("showAuthenticationRestrictions", true)
                 .build();
-        // A secondary may not have a new user yet, so only the primary can report that there is none.
+        // A secondary may not have a new user yet. If it lacks one that was found before, that user was dropped.
         RawDocument reply = config.tryAnyMember(request, seenTime.get(), operation)
-                .filter(member -> member.needsPrimary()
-                        || !member.reply().toBson().getArray("users").isEmpty())
+                .filter(member -> !seen(member.reply()).getArray("users").isEmpty() || member.needsPrimary() || existed)
                 .map(ReplicaSetClient.MemberReply::reply)
                 .orElseGet(() -> config.run("admin", request, Map.of(), true, operation));
         return seen(reply).getArray("users").stream().findFirst().map(found -> Account.parse(found.asDocument()));

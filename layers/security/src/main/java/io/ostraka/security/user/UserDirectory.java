@@ -14,6 +14,11 @@ public interface UserDirectory {
 
     Optional<Account> find(QualifiedName user, Operation operation);
 
+    /** Like {@link #find}, for a user that this directory has found before. */
+    default Optional<Account> findAgain(QualifiedName user, Operation operation) {
+        return find(user, operation);
+    }
+
     /** Whether there is no user and no custom role. */
     boolean isEmpty(Operation operation);
 

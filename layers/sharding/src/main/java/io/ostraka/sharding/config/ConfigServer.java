@@ -182,7 +182,7 @@ public final class ConfigServer implements AutoCloseable {
 
         merger = new AutoMerger(services, zones, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services);
-        globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed, this::execute);
+        globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed);
         leases = new TemporaryCollectionLeases(services);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));

@@ -207,6 +207,7 @@ final class RoutingCommands {
 
     private BsonDocument shards(GetShardsRequest request, Operation operation) {
         services.store().checkPresent();
+        foreign.checkNotEmptied();
         return shards();
     }
 

@@ -10,6 +10,7 @@ import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
@@ -17,6 +18,7 @@ import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.ConfigRequests;
+import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -145,7 +147,7 @@ public final class ConfigLink {
     }
 
     /** Compares cluster IDs with the config servers, so that both sides notice if those were emptied. */
-    public void checkCluster(Operation operation) {
+    public Trigger checkCluster(Operation operation) {
         boolean known = mismatch.isPresent();
         try {
             identity.get()
@@ -157,7 +159,12 @@ public final class ConfigLink {
             if (!known && mismatch.isPresent()) {
                 LogEvent.log(LOG.atError(), 20_008_211, "{reason}", e.getMessage());
             }
+            // Until emptied config servers hear from a shard, they report every database as missing.
+            if (e.code() != ErrorCode.COMMAND_NOT_FOUND) {
+                return Trigger.after(Duration.ofSeconds(1));
+            }
         }
+        return Trigger.after(Duration.ofSeconds(10));
     }
 
     /** Returns the error if the last reply came from another cluster's config servers. */
@@ -167,8 +174,13 @@ public final class ConfigLink {
 
     /** Returns the most recent config secondary's reply, or empty if the config servers have a primary. It can be out of date. */
     Optional<BsonDocument> askSecondaryIfNoPrimary(BsonDocument request, Operation operation) {
-        Optional<BsonDocument> reply = config.client(ShardId.CONFIG)
-                .tryAnyMember(RawDocument.of(request), 0, operation)
+        Optional<BsonDocument> reply = ConfigRequests.withTimeout(
+                        operation,
+                        deadline -> config.client(ShardId.CONFIG)
+                                .tryAnyMember(
+                                        RawDocument.of(request),
+                                        0,
+                                        Operation.ofProcess(request.getFirstKey(), "admin", deadline)))
                 .filter(member -> !member.needsPrimary())
                 .map(member -> member.reply().toBson());
         reply.ifPresent(this::checkClusterId);

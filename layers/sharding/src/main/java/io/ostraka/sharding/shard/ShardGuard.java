@@ -79,6 +79,7 @@ public final class ShardGuard implements PlacementGuard {
     private final Map<String, KnownDatabase> databases = new ConcurrentHashMap<>();
 
     private final SharedCall<String, KnownDatabase> databaseRefreshes = new SharedCall<>();
+    private final SharedCall<String, Boolean> databaseChecks = new SharedCall<>();
 
     /** The next such check makes the router refresh instead, because its deadlines may never allow a check to finish. */
     private final Set<Namespace> failedRouterChecks = ConcurrentHashMap.newKeySet();
@@ -170,9 +171,7 @@ public final class ShardGuard implements PlacementGuard {
         }
         Optional<RawDocument> database = operation.options().databaseVersion();
         if (database.isPresent()
-                && !servesWithoutConfigPrimary(
-                        operation, namespace, database.get().toBson())) {
-            checkDatabase(operation, namespace.database(), database.get().toBson());
+                && checkDatabase(operation, namespace, database.get().toBson())) {
             if (version.isPresent()
                     && parts().snapshots().catalog().find(namespace).isEmpty()) {
                 var _ = confirmAbsent(
@@ -466,8 +465,7 @@ public final class ShardGuard implements PlacementGuard {
                 .find(namespace)
                 .filter(entry -> entry.ownership().isEmpty())
                 .isPresent();
-        return !known(database).equals(Optional.of(received))
-                && !closed.containsKey(database)
+        return !closed.containsKey(database)
                 && isHere.getAsBoolean()
                 && parts().config()
                         .askSecondaryIfNoPrimary(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation)
@@ -478,10 +476,17 @@ public final class ShardGuard implements PlacementGuard {
                 && isHere.getAsBoolean();
     }
 
-    private void checkDatabase(Operation operation, String database, BsonDocument received) {
-        if (!known(database).equals(Optional.of(received))) {
-            var _ = refreshDatabase(operation, database, received);
-        }
+    /** Throws StaleDbVersion for a wrong version. Returns false if only a config secondary has confirmed it. */
+    private boolean checkDatabase(Operation operation, Namespace namespace, BsonDocument received) {
+        String database = namespace.database();
+        return known(database).equals(Optional.of(received))
+                || databaseChecks.runUnshared(database, operation, loading -> {
+                    if (servesWithoutConfigPrimary(loading, namespace, received)) {
+                        return false;
+                    }
+                    var _ = loadDatabase(loading, database, received);
+                    return true;
+                });
     }
 
     /** Whether the config servers list a database now. */

@@ -96,8 +96,14 @@ public final class Tls {
         }
         try {
             Contexts loaded = load(settings);
-            Optional<String> failure = connectToSelf(loaded, host);
-            if (failure.isPresent() && connectToSelf(contexts, host).isEmpty()) {
+            // The new files must pass the strictest check that the current ones pass. A router's certificate may not
+            // name it.
+            Optional<String> failure = Stream.of(true, false)
+                    .filter(checkName ->
+                            connectToSelf(contexts, host, checkName).isEmpty())
+                    .findFirst()
+                    .flatMap(checkName -> connectToSelf(loaded, host, checkName));
+            if (failure.isPresent()) {
                 throw INVALID_SSL_CONFIGURATION.because(
                         "Members could not connect to %s with the new TLS certificates: %s. To load them anyway, run rotateCertificates.",
                         host, failure.get());
@@ -112,9 +118,11 @@ public final class Tls {
         }
     }
 
-    private Optional<String> connectToSelf(Contexts candidate, String host) {
+    private Optional<String> connectToSelf(Contexts candidate, String host, boolean checkName) {
         SSLEngine client = candidate.outgoing().ssl().createSSLEngine(host, 0);
-        client.setSSLParameters(forClient(client.getSSLParameters()));
+        if (checkName) {
+            client.setSSLParameters(forClient(client.getSSLParameters()));
+        }
         SSLEngine server = candidate.incoming().ssl().createSSLEngine();
         server.setSSLParameters(forServer(server.getSSLParameters()));
         return TrialHandshake.failure(client, server);

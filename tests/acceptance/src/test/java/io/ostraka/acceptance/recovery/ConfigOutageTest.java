@@ -26,6 +26,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
@@ -116,6 +117,24 @@ class ConfigOutageTest {
             try (RouterProcess router = startRouter(cluster, configServers)) {
                 logIn(router.address());
             }
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aDropThatTheSurvivorKnowsEndsOpenConnections() {
+        try (EmbeddedCluster cluster =
+                        EmbeddedCluster.start(SETTINGS.withShards(1).withRouters(2));
+                MongoClient setup = MongoClients.create(cluster.connectionString(0));
+                MongoClient app =
+                        MongoClients.create(cluster.connectionString(1).replace("root:", "app:"))) {
+            new Admin(setup).run("{createUser: 'app', pwd: 'secret', roles: ['root']}");
+            assertThat(new Admin(app).run("{connectionStatus: 1}").toJson()).contains("app");
+            new Admin(setup).run("{dropUser: 'app'}");
+            awaitReplication(cluster.configConnectionString());
+            keepOneSecondary(cluster.faults(), "config");
+
+            await(() -> !new Admin(app).run("{connectionStatus: 1}").toJson().contains("app"));
         }
     }
 

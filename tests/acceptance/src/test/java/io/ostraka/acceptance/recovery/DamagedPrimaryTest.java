@@ -173,6 +173,11 @@ class DamagedPrimaryTest {
     void aConfigServerThatCannotStartNamesTheFile(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node node = members.replicaSet(Kind.CONFIG, root, 2).getFirst();
+            // Routine reads of earlier collections must not cache the block before it is damaged.
+            node.client()
+                    .getDatabase("config")
+                    .getCollection("spacer")
+                    .insertMany(LocalMembers.documents(1_000, 1_002, 100_000));
             node.client().getDatabase("config").createCollection("movePlans"); // Its scan reaches the next collection.
             node.client().getDatabase("config").getCollection("neighbor").insertMany(DOCUMENTS);
             try (RouterProcess router =

@@ -96,7 +96,7 @@ class HealthTest {
                             .getCollection("other")
                             .find()
                             .first())
-                    .hasMessageContaining("now belong to another cluster");
+                    .hasMessageContaining("Start them on their original data");
             await(() -> problems(shard).contains("otherCluster"));
             assertThat(problems(empty)).contains("otherCluster");
             assertThat(new Admin(client).run("{clusterOverview: 1}").toJson()).contains("otherCluster");

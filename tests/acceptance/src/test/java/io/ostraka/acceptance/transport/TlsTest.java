@@ -190,6 +190,7 @@ class TlsTest {
                     Files.readAllBytes(
                             new TestAuthority(directory).issue("CN=untrusted").file()));
             tls.reloadIfChanged("127.0.0.1");
+            tls.reloadIfChanged("a.name.that.no.certificate.has");
             assertThat(tls.reloadFailure()).get().asString().contains("Members could not connect");
             assertThat(pingWithoutCertificate(server)).isEqualTo(MEMBER);
 

@@ -55,8 +55,8 @@ record CheckpointFile(CheckpointSources.Source source, UUID lease, String name, 
             }
         } catch (IOException e) {
             throw new BackupException(
-                    "The file " + name + " is damaged on " + source.name() + ". Resync that member. Details: "
-                            + e.getMessage(),
+                    "The file " + name + " is damaged on " + source.name()
+                            + ". See docs/runbooks/damaged-file.md. Details: " + e.getMessage(),
                     e);
         }
     }

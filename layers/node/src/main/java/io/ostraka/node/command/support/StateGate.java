@@ -22,22 +22,26 @@ public record StateGate<R>(Command<R> inner, ReplicaSet set) implements CommandD
 
     @Override
     public RawDocument run(R request, Operation operation) {
-        if (set().group().leadership().isEmpty() || set().standalone().awaitsInitiate()) {
-            checkSecondary(operation);
+        if (needs().kind() == CommandRequirements.Kind.WRITE && !isPrimary(set)) {
+            throw set.notPrimary();
+        }
+        if (needs().kind() == CommandRequirements.Kind.READ) {
+            checkRead(set, operation);
         }
         return inner.run(request, operation);
     }
 
-    private void checkSecondary(Operation operation) {
-        if (needs().kind() == CommandRequirements.Kind.WRITE) {
-            throw set().notPrimary();
-        }
-        if (needs().kind() != CommandRequirements.Kind.READ
-                || set().standalone().isMaintenance()) {
+    private static boolean isPrimary(ReplicaSet set) {
+        return set.group().leadership().isPresent() && !set.standalone().awaitsInitiate();
+    }
+
+    /** Throws unless this member may serve a read with the operation's read preference. */
+    public static void checkRead(ReplicaSet set, Operation operation) {
+        if (isPrimary(set) || set.standalone().isMaintenance()) {
             return;
         }
-        MemberState state = set().state(); // each time read from what is stored
-        if (state == MemberState.STARTUP || set().standalone().awaitsInitiate()) {
+        MemberState state = set.state(); // each time read from what is stored
+        if (state == MemberState.STARTUP || set.standalone().awaitsInitiate()) {
             throw NOT_PRIMARY_OR_SECONDARY.because("not primary or secondary: %s", ReplicaSet.HOW_TO_BEGIN);
         }
         if (state != MemberState.SECONDARY) {

@@ -28,7 +28,6 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.concurrent.RejectedExecutionException;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Supplier;
@@ -58,17 +57,15 @@ public final class GlobalIndexService implements AutoCloseable {
     private final GlobalIndexCatalog catalog;
     private final Supplier<GlobalIndexWorker> workers;
     private final Operation background;
-    private final Executor threads;
 
     private @Nullable GlobalIndexWorker worker;
 
-    /** Creates the service. At step-down, {@code background} is killed and {@code threads} are interrupted. */
-    public GlobalIndexService(
-            ConfigServices services, Supplier<GlobalIndexWorker> workers, Operation background, Executor threads) {
+    /** Creates the service. At step-down, {@code background} is killed . */
+    public GlobalIndexService(ConfigServices services, Supplier<GlobalIndexWorker> workers, Operation background) {
         this.services = services;
         this.workers = workers;
         this.background = background;
-        this.threads = threads;
+
         catalog = new GlobalIndexCatalog(services.catalog());
     }
 
