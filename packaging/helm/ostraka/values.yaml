@@ -64,7 +64,7 @@ backup:
   # A Secret with the username and password of a user in admin with the role backup.
   # For S3, add AWS_ACCESS_KEY_ID, AWS_SECRET_ACCESS_KEY and AWS_REGION, and ca.crt for a private CA.
   secret: ""
-  # An existing service account for the backups, as for EKS Pod Identity.
+  # An existing service account for the backups, as for IRSA or EKS Pod Identity.
   serviceAccountName: ""
   deadlineSeconds: 86400
   # Either s3://bucket/prefix, with the URL of the store unless it is AWS,

@@ -57,7 +57,7 @@ final class Bucket implements AutoCloseable {
         // Many compatible stores lack chunked uploads and the newer checksums. The archive has checksums of its own.
         // After "Expect: 100-continue", the JDK's client would drop the reason of a rejection.
         S3ClientBuilder builder = S3Client.builder()
-                .httpClientBuilder(httpClient())
+                .httpClientBuilder(httpClient(location))
                 .overrideConfiguration(settings -> settings.apiCallAttemptTimeout(REQUEST_TIMEOUT))
                 .serviceConfiguration(
                         settings -> settings.chunkedEncodingEnabled(false).expectContinueEnabled(false))
@@ -80,10 +80,13 @@ final class Bucket implements AutoCloseable {
     }
 
     /** Trusts the authorities in AWS_CA_BUNDLE, if it is set, as the AWS CLI does. */
-    private static UrlConnectionHttpClient.Builder httpClient() {
+    private static UrlConnectionHttpClient.Builder httpClient(S3Location location) {
         var builder = UrlConnectionHttpClient.builder().connectionTimeout(Duration.ofSeconds(10));
         String bundle = System.getenv("AWS_CA_BUNDLE");
-        if (bundle == null || bundle.isEmpty()) {
+        boolean plain = location.endpoint()
+                .filter(endpoint -> endpoint.getScheme().equals("http"))
+                .isPresent();
+        if (plain || bundle == null || bundle.isEmpty()) {
             return builder;
         }
         try {
