@@ -25,8 +25,13 @@ public final class OneNode implements AutoCloseable {
 
     /** Starts the member on a port, or on any free port for 0. */
     public OneNode(Path folder, int port) {
+        this(folder, port, "enableTestCommands=1");
+    }
+
+    /** Starts the member with one server parameter, given as {@code NAME=VALUE}. */
+    public OneNode(Path folder, int port, String parameter) {
         process = MemberProcess.start(
-                InProcess.settings(port, Optional.empty(), StartParameters.of(List.of("enableTestCommands=1"))),
+                InProcess.settings(port, Optional.empty(), StartParameters.of(List.of(parameter))),
                 new MemberProcess.Settings(
                         MemberProcess.Kind.ALONE,
                         folder,

@@ -46,7 +46,8 @@ class SnapshotHistoryTest {
         Random random = new Random(38);
         Map<BsonTimestamp, List<BsonValue>> answers = new LinkedHashMap<>();
         for (int run = 0; run < 3; run++) {
-            try (OneNode node = new OneNode(directory);
+            // On a slow machine, the long form outlasts the default history.
+            try (OneNode node = new OneNode(directory, 0, "minSnapshotHistoryWindowInSeconds=86400");
                     MongoClient client = node.client()) {
                 MongoDatabase database = client.getDatabase("d");
                 run(database, "{createIndexes: 'c', indexes: [{key: {a: 1}, name: 'a'}, {key: {tags: 1}, name: 't'}]}");
