@@ -49,7 +49,7 @@ wait_because() {
   reason=$1
   if ((SECONDS > STEP_TIMEOUT)); then
     echo "The rollout has stopped: $1. Correct the cause and repeat the upgrade, or run helm rollback." >&2
-    exit 1
+    exit 42 # The job does not retry this status.
   fi
 }
 
@@ -62,16 +62,29 @@ why_not_ready() {
     echo "it does not reply; see kubectl logs $name")"
 }
 
-# Prints a replica set's primary if that reaches all members. Otherwise it prints the reason and fails.
-healthy_primary() {
-  local status
-  if ! status=$(run_on "$1/$(jq -r '[.[].name + ".\(env.DOMAIN):27017"] | join(",")' <<< "$2")" '{replSetGetStatus: 1}' 2>&1); then
-    echo "cannot check $1: ${status##*$'\n'} (a new key file needs the two-step rotation in docs/operations/tls.md)"
+# Prints the replica set status of the first host that replies. Otherwise it prints the reason and fails.
+set_status() {
+  local output
+  if output=$(run_on "$1/$2" '{replSetGetStatus: 1}' 2>&1); then
+    echo "${output##*$'\n'}" # The JVM's notes precede the reply.
+  else
+    echo "cannot check $1: ${output##*$'\n'} (a new key file needs the two-step rotation in docs/operations/tls.md)"
     return 1
   fi
-  status=${status##*$'\n'} # The JVM's notes precede the reply.
-  jq -r 'first(.members[] | select(.state > 2 or .state == 0) | "the primary reports \(.name) as \(.stateStr) \(.lastHeartbeatMessage // "")")
-    // first(.members[] | select(.state == 1).name | split(".")[0])' <<< "$status"
+}
+
+# Prints a replica set's primary if that reaches all members. Otherwise it prints the reason and fails.
+healthy_primary() {
+  local status primary
+  status=$(set_status "$1" "$(jq -r '[.[].name + ".\(env.DOMAIN):27017"] | join(",")' <<< "$2")") || { echo "$status"; return 1; }
+  primary=$(jq -r 'first(.members[] | select(.state == 1).name)' <<< "$status")
+  if [ -n "$primary" ] && ! jq -e '.myState == 1' <<< "$status" > /dev/null; then
+    status=$(set_status "$1" "$primary") || { echo "$status"; return 1; }
+  fi
+  jq -e '.myState == 1' <<< "$status" > /dev/null || { echo "$1 has no primary"; return 1; }
+  jq -r --arg pod "${primary%%.*}" '
+    first(.members[] | select(.state != 1 and .state != 2) | "the primary reports \(.name) as \(.stateStr) \(.lastHeartbeatMessage // "")")
+    // $pod' <<< "$status"
   jq -e 'all(.members[]; .state == 1 or .state == 2)' <<< "$status" > /dev/null
 }
 
@@ -100,7 +113,8 @@ roll_set() {
       next=$(jq -r --arg primary "$primary" 'map(select(.outdated).name) | min_by(. == $primary) // empty' <<< "$pods")
       [ -n "$next" ] || return 0
     else
-      next=$(jq -r 'first(.[] | select(.outdated and (.ready | not)).name)' <<< "$pods")
+      # While an updated pod is not ready, the new template may be broken. A set that still serves then keeps its other pods.
+      next=$(jq -r 'select(all(.outdated or .ready) or all(.ready | not)) | first(.[] | select(.outdated and (.ready | not)).name)' <<< "$pods")
       [ -n "$next" ] || { wait_because "$(why_not_ready "$pods")"; continue; }
     fi
     # Unlike a deletion, an eviction respects the disruption budget.

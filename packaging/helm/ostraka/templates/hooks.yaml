@@ -31,6 +31,9 @@ metadata:
     helm.sh/hook-delete-policy: before-hook-creation
 spec:
   backoffLimit: 3
+  podFailurePolicy:
+    rules:
+      - {action: FailJob, onExitCodes: {operator: In, values: [42]}}
   ttlSecondsAfterFinished: 86400
   template:
     metadata: {{- include "ostraka.jobMetadata" $ | nindent 6 }}
