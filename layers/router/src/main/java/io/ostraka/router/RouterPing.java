@@ -96,9 +96,12 @@ final class RouterPing implements Task.Step {
     /** A router that has reached the config servers once keeps serving without them, so it stays ready. */
     Optional<Health.Problem> problem() {
         boolean ready = registered.isDone() || !shards.cached().isEmpty();
-        return failure.map(reason -> ready
-                ? Health.Problem.warning(
-                        "configUnreachable", "This router does not reach a config server primary: " + reason)
-                : Health.Problem.notReady("configUnreachable", "This router has not reached the config servers yet."));
+        // A mismatch also fails the ping, but is reported as a problem of its own.
+        return failure.filter(_ -> !ready || config.mismatch().isEmpty())
+                .map(reason -> ready
+                        ? Health.Problem.warning(
+                                "configUnreachable", "This router does not reach a config server primary: " + reason)
+                        : Health.Problem.notReady(
+                                "configUnreachable", "This router has not reached the config servers yet."));
     }
 }

@@ -68,10 +68,15 @@ public final class ClusterConcerns implements DefaultConcerns {
         try {
             // A secondary's defaults can be older than known ones, so they serve only a new router.
             BsonDocument request = new BsonDocument("getDefaultRWConcern", new BsonInt32(1));
-            take(
-                    loaded
-                            ? services.config().ask(request, operation)
-                            : services.config().askAnyMember(request, 0, _ -> true, operation));
+            if (loaded) {
+                BsonDocument reply = services.config().ask(request, operation);
+                // This throws if the config servers were emptied, and have therefore lost the defaults.
+                services.shards().refreshIfLoaded(operation);
+                take(reply);
+            } else {
+                take(services.config().askAnyMember(request, 0, _ -> true, operation));
+            }
+
         } catch (CommandException unanswered) {
             synchronized (this) {
                 if (known == null) {

@@ -64,11 +64,21 @@ public final class ConfigServers {
 
     private BsonDocument limited(
             BsonDocument command, Operation operation, BiFunction<RawDocument, Operation, RawDocument> send) {
-        BsonDocument reply = ConfigRequests.withTimeout(
-                operation,
-                deadline -> send.apply(
-                                RawDocument.of(command), Operation.ofProcess(command.getFirstKey(), "admin", deadline))
-                        .toBson());
+        BsonDocument reply;
+        try {
+            reply = ConfigRequests.withTimeout(
+                    operation,
+                    deadline -> send.apply(
+                                    RawDocument.of(command),
+                                    Operation.ofProcess(command.getFirstKey(), "admin", deadline))
+                            .toBson());
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.SHARDING_STATE_NOT_INITIALIZED) {
+                mismatch = Optional.ofNullable(e.getMessage());
+            }
+            throw e;
+        }
+
         checkClusterId(reply);
         return reply;
     }
@@ -94,7 +104,7 @@ public final class ConfigServers {
         });
     }
 
-    /** Returns the error if the last reply came from another cluster than the first. */
+    /** Returns the error if the config servers were emptied or now belong to another cluster. */
     public Optional<String> mismatch() {
         return mismatch;
     }

@@ -89,6 +89,7 @@ class HealthTest {
                 MongoClient client = connect(running)) {
             new Admin(client).run("{addShard: 'rs/" + shard.address() + "'}");
             client.getDatabase("d").getCollection("c").insertOne(new Document());
+            new Admin(client).run("{setDefaultRWConcern: 1, defaultWriteConcern: {w: 5}}");
 
             Node empty = emptied(config);
 
@@ -100,11 +101,28 @@ class HealthTest {
             await(() -> problems(shard).contains("otherCluster"));
             assertThat(problems(empty)).contains("otherCluster");
             assertThat(new Admin(client).run("{clusterOverview: 1}").toJson()).contains("otherCluster");
+            assertThat(new Admin(client)
+                            .run("{serverStatus: 1}")
+                            .get("health", Document.class)
+                            .get("problems", Document.class))
+                    .containsOnlyKeys("otherCluster");
+            // The router has tried to reload the default concerns, and has kept its own.
+            await(() -> empty.admin()
+                            .run("{serverStatus: 1}")
+                            .getEmbedded(List.of("metrics", "commands", "getDefaultRWConcern", "total"), 0L)
+                    >= 2);
+            assertThatThrownBy(() -> client.getDatabase("d").getCollection("c").insertOne(new Document()))
+                    .hasMessageContaining("Not enough data-bearing nodes");
             try (RouterProcess restarted = startRouter(empty);
                     MongoClient later = connect(restarted)) {
                 assertThatThrownBy(() ->
                                 later.getDatabase("d").getCollection("c").find().first())
                         .hasMessageContaining("The config servers are empty");
+                assertThat(new Admin(later)
+                                .run("{serverStatus: 1}")
+                                .get("health", Document.class)
+                                .toJson())
+                        .contains("otherCluster");
             }
         }
     }
