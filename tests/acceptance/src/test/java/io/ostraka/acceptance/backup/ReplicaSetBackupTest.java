@@ -207,6 +207,14 @@ class ReplicaSetBackupTest {
     }
 
     @Test
+    void stoppingBetweenPollsArchivesTheLatestWrites() throws IOException {
+        try (var _ = ToolRun.follow(uri, archive, "--poll", 600)) {
+            insert(2, 10);
+        }
+        assertThat(restoredIds()).containsExactly(1, 2);
+    }
+
+    @Test
     void exceedingTheLagLimitLeavesAReportedGap() throws IOException {
         ToolRun.follow(uri, archive, "--max-lag", 1).close();
         BsonTimestamp lost = insert(2, 2 << 20);
@@ -428,6 +436,11 @@ class ReplicaSetBackupTest {
                 .contains("'noon' is neither");
         assertThat(new ToolRun("backup", "--uri", uri, "--to", archive, "--keep", 0).exitsWith(2))
                 .contains("at least 1");
+        assertThat(new ToolRun("backup", "--uri", uri, "--to", archive, "--poll", 5).exitsWith(2))
+                .contains("--poll needs --follow");
+        assertThat(new ToolRun("backup", "--uri", uri, "--to", archive, "--follow", "--poll", 601).exitsWith(2))
+                .contains("at most 600");
+
         assertThat(new Admin(client).refusal("{backupLease: 1, seconds: 1, maxBytes: 1}"))
                 .isEqualTo(14);
         assertThat(new Admin(client).refusal(new Document("backupCheckpoint", new BsonBinary(new UUID(0, 0)))))

@@ -66,7 +66,13 @@ class SlowDownloadTest {
                                     Optional.empty(),
                                     new Archive(archive),
                                     new BackupJob.Settings(
-                                            true, Duration.ZERO, 1, 1 << 30, true, Duration.ofSeconds(10)),
+                                            true,
+                                            Duration.ZERO,
+                                            Duration.ofSeconds(1),
+                                            1,
+                                            1 << 30,
+                                            true,
+                                            Duration.ofSeconds(10)),
                                     stop,
                                     new Reporter(writer, writer, false))
                             .run();

@@ -33,13 +33,17 @@ import org.jspecify.annotations.Nullable;
 /** Takes one backup, or keeps an archive current until it is stopped. */
 @NullMarked
 public final class BackupJob {
-    private static final Duration POLL_INTERVAL = Duration.ofSeconds(1);
+
+    /** Short, so that a job that is copying checkpoints stops promptly. */
+    private static final Duration COPY_POLL_INTERVAL = Duration.ofSeconds(1);
+
     private static final int MAX_ATTEMPTS = 3;
 
     /**
      * The options of a job.
      *
      * @param interval the age at which a followed backup is succeeded by a new one
+     * @param pollInterval the pause before new writes are archived, which must be shorter than the lease
      * @param keep how many backups the archive retains
      * @param maxLagBytes how much unarchived log a member keeps
      * @param networkOnly whether to download even the files that this host can read
@@ -48,6 +52,8 @@ public final class BackupJob {
     public record Settings(
             boolean follow,
             Duration interval,
+            Duration pollInterval,
+
             int keep,
             long maxLagBytes,
             boolean networkOnly,
@@ -130,7 +136,7 @@ public final class BackupJob {
                 reporter.status("Restorable up to "
                         + TimeRange.describe(followed.manifest().range().last()));
             }
-        } while (!Deployment.await(stop, POLL_INTERVAL));
+        } while (!Deployment.await(stop, settings.pollInterval()));
         extendToPresent();
         if (followed == null) {
             throw new BackupException("The latest writes were not archived. Run the backup again.");
@@ -243,7 +249,7 @@ public final class BackupJob {
         try (ExecutorService thread = Executors.newSingleThreadExecutor()) {
             CompletableFuture<Void> copied = CompletableFuture.runAsync(() -> backup.copyCheckpoints(copier), thread);
             try {
-                while (!Deployment.await(copied, POLL_INTERVAL)) {
+                while (!Deployment.await(copied, COPY_POLL_INTERVAL)) {
                     extend();
                     if (stop.isDone()) {
                         throw new BackupException(

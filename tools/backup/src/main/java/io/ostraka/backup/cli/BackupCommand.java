@@ -39,6 +39,9 @@ import picocli.CommandLine.Option;
                 + "DIR is a directory or s3://BUCKET/PREFIX.%n")
 @NullMarked
 final class BackupCommand implements ToolCommand {
+    /** Well within the lease of an hour, which each poll renews. */
+    private static final int MAX_POLL_SECONDS = 600;
+
     @Mixin
     private ConnectionOptions connection = new ConnectionOptions();
 
@@ -62,6 +65,12 @@ final class BackupCommand implements ToolCommand {
             paramLabel = "SECONDS",
             description = "With --follow, start a new backup this often (default: 86400).")
     private @Nullable Integer interval;
+
+    @Option(
+            names = "--poll",
+            paramLabel = "SECONDS",
+            description = "With --follow, archive new writes this often (default: 1).")
+    private @Nullable Integer poll;
 
     @Option(
             names = "--keep",
@@ -90,7 +99,7 @@ final class BackupCommand implements ToolCommand {
     @Override
     public Optional<String> problem() {
         List<Integer> numbers =
-                Stream.of(interval, keep, maxLag).filter(Objects::nonNull).toList();
+                Stream.of(interval, poll, keep, maxLag).filter(Objects::nonNull).toList();
         if (verify != null || listDdl != null) {
             return (verify == null || listDdl == null)
                             && connection.isEmpty()
@@ -103,10 +112,13 @@ final class BackupCommand implements ToolCommand {
                             + " takes no other option than --endpoint and --encryptionKeyFile");
         }
         if (numbers.stream().anyMatch(number -> number < 1)) {
-            return Optional.of("--interval, --keep and --max-lag must be at least 1");
+            return Optional.of("--interval, --poll, --keep and --max-lag must be at least 1");
         }
-        if (interval != null && !follow) {
-            return Optional.of("--interval needs --follow");
+        if (poll != null && poll > MAX_POLL_SECONDS) {
+            return Optional.of("--poll must be at most " + MAX_POLL_SECONDS);
+        }
+        if ((interval != null || poll != null) && !follow) {
+            return Optional.of((interval != null ? "--interval" : "--poll") + " needs --follow");
         }
         return to == null
                 ? Optional.of("--to is required")
@@ -136,6 +148,7 @@ final class BackupCommand implements ToolCommand {
         BackupJob.Settings settings = new BackupJob.Settings(
                 follow,
                 interval == null ? Duration.ofDays(1) : Duration.ofSeconds(interval),
+                Duration.ofSeconds(poll == null ? 1 : poll),
                 keep == null ? Integer.MAX_VALUE : keep,
                 (maxLag == null ? 4096L : maxLag.longValue()) << 20,
                 networkOnly,
