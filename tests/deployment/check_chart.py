@@ -145,7 +145,11 @@ def shrink():
 def roll():
     with connect("config-0", directConnection=True) as member:
         primary = member.admin.command("hello")["primary"].split(".")[0]
-    upgrade("image.tag=next")
+    assert_rejected("shard.storage=200Gi", "--cascade=orphan db-shard0")
+    kubectl("delete", "statefulset", "--cascade=orphan", "db-shard0")
+    upgrade("image.tag=next,shard.storage=200Gi")
+    size = "--output=jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}"
+    assert kubectl("get", "statefulset", "db-shard0", size) == "200Gi"
     print("Restarted", *node.stopped)
     assert [name.split("-")[1] for name in node.stopped] == ["config"] * 3 + ["shard0"] * 3 + ["router"] * 2
     assert node.stopped[2] == primary

@@ -15,7 +15,7 @@ shards: 2
 # For example {shard0: [eu], shard1: [us]}. The chart never removes a shard from a zone.
 zones: {}
 
-# The members and storage of a replica set cannot change after the installation. Each role also takes a nodeSelector.
+# The members and storageClass of a replica set cannot change after the installation. Each role also takes a nodeSelector.
 # A server sizes itself by its memory limit, so raise the limit and not only the request.
 config:
   members: 3

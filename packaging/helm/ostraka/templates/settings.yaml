@@ -8,8 +8,23 @@
 {{- end }}
 {{- end }}
 {{- $installed := lookup "v1" "ConfigMap" .Release.Namespace .Release.Name | dig "data" "fixed-values" $fixed }}
-{{- if ne $installed $fixed }}
-{{- fail (printf "These values cannot change after the installation: %s" $installed) }}
+{{- $sizes := ` \w+\.storage=\S+` }}
+{{- if ne (regexReplaceAll $sizes $installed "") (regexReplaceAll $sizes $fixed "") }}
+{{- fail (printf "These values cannot change after the installation: %s" (regexReplaceAll $sizes $installed "")) }}
+{{- end }}
+{{- /* Kubernetes cannot change a StatefulSet's volume template, so the StatefulSet must be recreated. */}}
+{{- $resized := list }}
+{{- range $index := until (add1 .Values.shards | int) }}
+{{- $role := eq $index 0 | ternary "config" "shard" }}
+{{- $name := printf "%s-%s" $.Release.Name (eq $index 0 | ternary "config" (printf "shard%d" (sub $index 1))) }}
+{{- if not (contains (printf " %s.storage=%v " $role (index $.Values $role "storage")) $installed) }}
+{{- if lookup "apps/v1" "StatefulSet" $.Release.Namespace $name }}
+{{- $resized = append $resized $name }}
+{{- end }}
+{{- end }}
+{{- end }}
+{{- with $resized }}
+{{- fail (printf "To change the size of new volumes, first run: kubectl delete statefulset --namespace=%s --cascade=orphan %s" $.Release.Namespace (join " " .)) }}
 {{- end }}
 apiVersion: v1
 kind: ConfigMap
