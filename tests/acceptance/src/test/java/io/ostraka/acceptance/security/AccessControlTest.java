@@ -101,9 +101,10 @@ class AccessControlTest {
     void aFailedMechanismNegotiationIsRetryable() {
         run(root, "{createUser: 'modern', pwd: 'p', roles: [], mechanisms: ['SCRAM-SHA-256']}");
         MongoCredential credential = MongoCredential.createCredential("modern", "d", "p".toCharArray());
+                // The router tries each lookup twice.
         run(
                 cluster.client(cluster.configServer, "root"),
-                "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['usersInfo'], errorCode: 50, failInternalCommands: true}, $db: 'admin'}");
+                "{configureFailPoint: 'failCommand', mode: {times: 2}, data: {failCommands: ['usersInfo'], errorCode: 50, failInternalCommands: true}, $db: 'admin'}");
         try (MongoClient client = AccessCluster.connect(cluster.router, Optional.of(credential))) {
             assertThatThrownBy(() -> run(client, "{ping: 1}"))
                     .cause()
