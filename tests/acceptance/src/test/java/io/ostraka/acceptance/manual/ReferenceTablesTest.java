@@ -50,8 +50,8 @@ class ReferenceTablesTest {
             A regular expression; query.regex.Pattern; MAX_BYTES
             Sessions that a process remembers; command.session.Sessions; DEFAULT_MAX
             Open transactions on a member; node.transaction.Transactions; MAX_OPEN
-            Members of a replica set; node.set.ReplicaSetConfig; MAX_MEMBERS
-            Voting members; node.set.ReplicaSetConfig; MAX_VOTERS
+            Members of a replica set; replicaset.ReplicaSetConfig; MAX_MEMBERS
+            Voting members; replicaset.ReplicaSetConfig; MAX_VOTERS
             """;
 
     private record Parameter(Object value, boolean runtime) {}

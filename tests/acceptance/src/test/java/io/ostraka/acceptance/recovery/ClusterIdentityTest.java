@@ -161,7 +161,7 @@ class ClusterIdentityTest {
             assertThatThrownBy(() -> client.getDatabase("admin").runCommand(BsonDocument.parse(command)))
                     .hasMessageContaining("does not have a shard's data");
         }
-        assertThatThrownBy(() -> addShard(empty, "")).hasMessageContaining("force: true");
+        assertThatThrownBy(() -> addShard(empty, "")).hasMessageContaining("docs/runbooks/rejoin.md");
 
         addShard(empty, ", force: true");
         assertThat(data(client).countDocuments()).isZero();
