@@ -101,7 +101,7 @@ class AccessControlTest {
     void aFailedMechanismNegotiationIsRetryable() {
         run(root, "{createUser: 'modern', pwd: 'p', roles: [], mechanisms: ['SCRAM-SHA-256']}");
         MongoCredential credential = MongoCredential.createCredential("modern", "d", "p".toCharArray());
-                // The router tries each lookup twice.
+        // The router tries each lookup twice.
         run(
                 cluster.client(cluster.configServer, "root"),
                 "{configureFailPoint: 'failCommand', mode: {times: 2}, data: {failCommands: ['usersInfo'], errorCode: 50, failInternalCommands: true}, $db: 'admin'}");
