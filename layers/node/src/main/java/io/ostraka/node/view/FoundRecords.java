@@ -8,7 +8,7 @@ import java.util.concurrent.atomic.AtomicLongArray;
 /**
  * Where documents were found by their {@code _id} last, so that the next look-up reads the document without a walk on the index:
  * that is a seventh of a point read. Each answer is a guess: the document may be gone, be another's, or not yet have been there
- * in the snapshot that is read, so whoever takes one looks at the {@code _id} he finds. For the same reason nothing ever has to be
+ * in the snapshot that is read, so the caller must check the {@code _id} that it finds. For the same reason nothing ever has to be
  * taken back. Half a megabyte for a member, whatever it holds. Safe for many threads.
  */
 final class FoundRecords {
