@@ -117,6 +117,9 @@ public final class TrainingWorkload {
     private void prepare(TrainingConnection connection, TrainingRequests requests, List<String> collections)
             throws IOException {
         send(connection, "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}");
+        // The mongo image creates its root user before the first start.
+        send(connection, "{createUser: 'training', pwd: 'training', roles: ['read']}");
+        send(connection, "{usersInfo: 'training'}");
         List<String> loaded = new ArrayList<>(collections.stream().distinct().toList());
         if (collections.equals(ROUTED)) {
             send(connection, "{balancerStop: 1, $db: 'admin'}");
