@@ -115,7 +115,8 @@ final class ChangeStreamReplica {
             case "delete" -> documents.remove(id(event.getDocument("documentKey"))) != null;
             default -> false;
         };
-        if (!expected) {
+        // Clients read the increment of a cluster time as a signed integer.
+        if (!expected || event.getTimestamp("clusterTime").getInc() <= 0) {
             event.remove("_id");
             throw new IllegalStateException(
                     "The change stream of " + slot + " has the unexpected event " + brief(event));

@@ -85,9 +85,11 @@ final class QueryReaders {
         for (IndexKind index : collection.indexes) {
             if (!collection.hidden.contains(index)) {
                 Selection selection = index.query(turn.selections());
-                BsonDocument find = selection.find(turn.name());
-                checkIndex(
-                        selection, index.takesHint() ? find.append("hint", new BsonString(index.indexName())) : find);
+                BsonDocument hinted = selection.find(turn.name());
+                if (index.takesHint()) {
+                    hinted.put("hint", new BsonString(index.indexName()));
+                }
+                checkIndex(selection, hinted);
             }
         }
         List<BsonDocument> undrawn =
@@ -103,7 +105,9 @@ final class QueryReaders {
                             .append("hint", turn.pick(undrawn).get("name")));
         }
         Selection planned = turn.selections().any();
-        checkIndex(planned, planned.find(turn.name()));
+        BsonDocument find = planned.find(turn.name());
+        find.putAll(json("{skip: null, batchSize: null, collation: null, readConcern: {level: null}}"));
+        checkIndex(planned, find);
         if (collection.hasSearchIndex) {
             checkSearch();
         }
@@ -161,6 +165,10 @@ final class QueryReaders {
                 .containsExactlyInAnyOrderElementsOf(matched.stream()
                         .flatMap(document -> document.getArray("tags").stream())
                         .collect(Collectors.toSet()));
+
+        BsonDocument explain = json("{explain: %s, verbosity: 'executionStats'}", selection.find(turn.name()));
+        BsonDocument executed = turn.cluster().query(turn.database(), explain).getDocument("executionStats");
+        assertThat(integer(executed, "nReturned")).as("%s", explain).isEqualTo(matched.size());
 
         checkSort(selection, matched);
         checkGroups(selection, matched);

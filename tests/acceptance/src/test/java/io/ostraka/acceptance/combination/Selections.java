@@ -6,6 +6,7 @@ import static io.ostraka.acceptance.combination.Json.json;
 
 import java.util.List;
 import java.util.Random;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
@@ -18,7 +19,15 @@ record Selections(Model model, CollectionModel collection, Random random) {
     /** Returns a filter that needs no particular index or option. */
     Selection any() {
         List<Supplier<Selection>> all = List.of(
-                this::idRange, this::ids, this::key, this::keyRange, this::group, this::tag, this::counter, this::days);
+                this::idRange,
+                this::ids,
+                this::key,
+                this::keyRange,
+                this::group,
+                this::tag,
+                this::counter,
+                this::days,
+                this::expression);
         return all.get(random.nextInt(all.size())).get();
     }
 
@@ -64,6 +73,25 @@ record Selections(Model model, CollectionModel collection, Random random) {
         return new Selection(
                 json("{k: {$gte: %d, $lte: %d}}", from, to),
                 document -> document.isNumber("k") && integer(document, "k") >= from && integer(document, "k") <= to);
+    }
+
+    /** Selects with the expressions that ORMs send, from which routers and planners derive ordinary conditions. */
+    private Selection expression() {
+        int key = random.nextInt(model.scale().keys());
+        int id = collection.sample(random).map(Documents::id).orElse(0);
+        Predicate<BsonDocument> hasKey = document -> document.isNumber("k") && integer(document, "k") == key;
+        return switch (random.nextInt(3)) {
+            case 0 -> new Selection(json("{$expr: {$eq: ['$k', {$add: [%d, 1]}]}}", key - 1), hasKey);
+            case 1 ->
+                new Selection(
+                        json("{$expr: {$or: [{$eq: ['$k', {$literal: %d}]}, {$eq: ['$_id', %d]}]}}", key, id),
+                        hasKey.or(document -> Documents.id(document) == id));
+            // Unlike the query operator, this $lt also matches null and a missing field.
+            default ->
+                new Selection(
+                        json("{$expr: {$lt: ['$k', %d]}}", key % 3),
+                        document -> !document.isNumber("k") || integer(document, "k") < key % 3);
+        };
     }
 
     Selection group() {
