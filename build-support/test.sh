@@ -46,7 +46,7 @@ case "${1:-}" in
     allow_skipped=false
     # These tests run serially, because they share MongoDB deployments.
     set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
-  *) budgets=true; set -- -T2 -Dtest.forks=2 -Dsurefire.timeout=2400 "$@" ;;
+  *) budgets=true; set -- -T2 -Dtest.forks=3 -Dsurefire.timeout=2400 "$@" ;;
 esac
 
 started=$(date +%s)
