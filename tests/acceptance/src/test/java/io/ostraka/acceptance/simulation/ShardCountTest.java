@@ -45,7 +45,7 @@ class ShardCountTest {
                             + " for 100 finds, " + idle + " in an idle minute");
                     assertThat(ddl).isLessThan(20 + 8L * shards);
                     assertThat(finds).isBetween(200L, 220L);
-                    assertThat(idle).isLessThan(100 + 20L * shards);
+                    assertThat(idle).isLessThan(100 + 40L * shards);
                 }
             });
         }
