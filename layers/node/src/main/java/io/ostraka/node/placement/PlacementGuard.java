@@ -69,6 +69,11 @@ public interface PlacementGuard {
         return Optional.empty();
     }
 
+    /** Whether, according to the config servers, a name was untracked at a time and this shard was its database's primary. */
+    default boolean heldUntrackedAt(Operation operation, Namespace namespace, BsonTimestamp time) {
+        return false;
+    }
+
     /** The error of a write that found, under its locks, a document this shard does not own. */
     CommandException unowned(Operation operation, CollectionEntry collection);
 

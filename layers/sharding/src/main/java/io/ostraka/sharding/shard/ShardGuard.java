@@ -72,8 +72,8 @@ public final class ShardGuard implements PlacementGuard {
 
     private final boolean ofConfigServer;
 
-    private final PastPlacements<Optional<Ownership>> past = new PastPlacements<>(
-            ownership -> ownership.map(each -> each.owned().asList().size()).orElse(0));
+    private final PastPlacements<PastPlacement> past = new PastPlacements<>(placement ->
+            placement.ownership().map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
     private final Map<String, KnownDatabase> databases = new ConcurrentHashMap<>();
@@ -585,13 +585,28 @@ public final class ShardGuard implements PlacementGuard {
 
     @Override
     public Optional<Ownership> ownershipAt(Operation operation, Namespace namespace, BsonTimestamp time) {
+        return placementAt(operation, namespace, time).ownership();
+    }
+
+    @Override
+    public boolean heldUntrackedAt(Operation operation, Namespace namespace, BsonTimestamp time) {
+        PastPlacement placement = placementAt(operation, namespace, time);
+        return placement.ownership().isEmpty() && placement.isPrimaryShard();
+    }
+
+    private record PastPlacement(Optional<Ownership> ownership, boolean isPrimaryShard) {}
+
+    private PastPlacement placementAt(Operation operation, Namespace namespace, BsonTimestamp time) {
         return past.get(namespace, time, () -> {
             BsonDocument reply = parts().config()
                     .ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
             ShardId shard = parts().identity().get().orElseThrow().shard();
-            return KnownPlacement.of(namespace, reply, Optional.empty())
-                    .table()
-                    .map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard)));
+            return new PastPlacement(
+                    KnownPlacement.of(namespace, reply, Optional.empty())
+                            .table()
+                            .map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))),
+                    reply.get("database") instanceof BsonDocument database
+                            && new BsonString(shard.name()).equals(database.get("primary")));
         });
     }
 

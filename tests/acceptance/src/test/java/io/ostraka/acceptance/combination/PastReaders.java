@@ -23,7 +23,7 @@ final class PastReaders {
             Slot slot,
             BsonValue time,
             long startNanos,
-            boolean isTracked,
+
             int removals,
             List<Selection> queries,
             List<BsonDocument> documents) {}
@@ -60,7 +60,6 @@ final class PastReaders {
                 turn.slot(),
                 reply.getDocument("cursor").get("atClusterTime"),
                 startNanos,
-                cluster.tracked(turn.slot()).isPresent(),
                 cluster.transcript().removals(),
                 List.of(selection, turn.selections().ids(), turn.selections().any()),
                 turn.collection().copy()));
@@ -116,8 +115,7 @@ final class PastReaders {
             boolean expected = switch (error.code()) {
                 case SNAPSHOT_TOO_OLD ->
                     lostShard || seconds >= cluster.setup().cleanup().historySeconds();
-                case MIGRATION_CONFLICT -> lostShard || !snapshot.isTracked();
-                case SHARD_NOT_FOUND -> lostShard;
+                case MIGRATION_CONFLICT, SHARD_NOT_FOUND -> lostShard;
                 default -> false;
             };
             if (!expected) {

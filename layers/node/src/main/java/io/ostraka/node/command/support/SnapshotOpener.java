@@ -50,6 +50,7 @@ import io.ostraka.query.search.SearchQuery;
 import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.bson.BsonString;
@@ -65,6 +66,9 @@ public final class SnapshotOpener {
             snapshot.close();
         }
     }
+
+    private static final Set<ErrorCode> PLACEMENT_ERRORS =
+            Set.of(ErrorCode.STALE_CONFIG, ErrorCode.STALE_DB_VERSION, ErrorCode.MIGRATION_CONFLICT);
 
     /** How long a secondary waits before requesting a no-op write from the primary. */
     private static final long FOLLOWS_NANOS = 100_000_000;
@@ -145,6 +149,31 @@ public final class SnapshotOpener {
         if (past.isPresent()) {
             return past.get();
         }
+        try {
+            return openAsCurrent(operation, namespace, scope);
+        } catch (CommandException error) {
+            return SnapshotTime.of(operation)
+                    .filter(_ -> PLACEMENT_ERRORS.contains(error.code()) && !isRoutedAsTracked(operation))
+                    .filter(time -> guard.heldUntrackedAt(operation, namespace, time))
+                    .flatMap(_ -> openUntracked(operation, namespace, scope))
+                    .orElseThrow(() -> error);
+        }
+    }
+
+    /** Opens a snapshot in which this shard had the whole collection, although it has been sharded, moved or dropped since. */
+    private Optional<Opened> openUntracked(Operation operation, Namespace namespace, ReadScope scope) {
+        Snapshot snapshot = snapshot(operation, scope);
+        if (snapshot.find(namespace)
+                        .filter(entry -> entry.isView() || entry.ownership().isPresent())
+                        .isPresent()
+                || Buckets.isName(namespace)) {
+            snapshot.close();
+            return Optional.empty();
+        }
+        return Optional.of(new Opened(snapshot, snapshot.readable(namespace)));
+    }
+
+    private Opened openAsCurrent(Operation operation, Namespace namespace, ReadScope scope) {
         guard.arrive(operation, namespace);
         try {
             return openChecked(operation, namespace, scope);
