@@ -35,6 +35,7 @@
     <module>tools/lab</module>
     <module>tools/backup</module>
     <module>tools/sync</module>
+    <module>tools/undo</module>
     <module>tools/junit</module>
     <module>packaging</module>
     <module>tests/workload</module>
@@ -76,7 +77,7 @@
     <!-- The Error Prone checks for all code. build-support/lint/check.sh applies them, in far less time than one run for each module. -->
     <errorprone.baseline>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FormatStringAnnotation -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</errorprone.baseline>
     <palantir.version>2.103.0</palantir.version>
-    <!-- The libraries that only backup and restore load. -->
+    <!-- The libraries that only backup, restore and undo load. -->
     <backup.groups>software.amazon.awssdk,org.reactivestreams,com.google.crypto.tink</backup.groups>
     <!-- -Dquick leaves out the checks of style and licence, for the loop between edit and test. -->
     <test.memory>-Xmx1g</test.memory>
@@ -111,6 +112,7 @@
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sync</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-undo</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId><version>${bson.version}</version></dependency>

@@ -23,7 +23,7 @@ maven() {
 
 # A checksum of the names, times and sizes of the program's sources and of the given paths. Maven would take seconds.
 stamp() {
-  set -- pom.xml packaging/{bin,conf} {layers/*,server,tools/{lab,backup,sync}}/{pom.xml,src/main} "$@"
+  set -- pom.xml packaging/{bin,conf} {layers/*,server,tools/{lab,backup,sync,undo}}/{pom.xml,src/main} "$@"
   if stat -c %n / >/dev/null 2>&1; then
     find "$@" -type f -printf '%p %T@ %s\n' | LC_ALL=C sort | cksum
   else
@@ -50,9 +50,9 @@ build_program() {
   lock
   if is_current $dist "$now"; then return; fi
   printf 'ostraka: building; the first build takes about two minutes\n' >&2
-  rm -rf $dist server/target/dist tools/{lab,backup,sync}/target/lib
-  maven -pl tools/lab,tools/backup,tools/sync package
-  bash packaging/assemble.sh $dist server/target/dist/lib tools/{lab,backup,sync}/target/lib
+  rm -rf $dist server/target/dist tools/{lab,backup,sync,undo}/target/lib
+  maven -pl tools/lab,tools/backup,tools/sync,tools/undo package
+  bash packaging/assemble.sh $dist server/target/dist/lib tools/{lab,backup,sync,undo}/target/lib
   printf 'ostraka: creating the startup cache, which takes about 40 seconds\n' >&2
   (cd $dist && OSTRAKA_JVM_OPTIONS="@conf/jvm.options -XX:AOTCacheOutput=new.aot" bin/ostraka train && mv new.aot lib/ostraka.aot) \
     </dev/null >$dist/training.log 2>&1 ||

@@ -12,6 +12,7 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sync</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-undo</artifactId></dependency>
     <dependency><groupId>org.snakeyaml</groupId><artifactId>snakeyaml-engine</artifactId><version>${snakeyaml.version}</version></dependency>
   </dependencies>
   <build>

@@ -28,6 +28,7 @@ set OSTRAKA_JVM_OPTIONS=-Xmx%HEAP%m -Dostraka.memoryMegabytes=%MEGABYTES% %OSTRA
 set "CLASSES=%ROOT%\lib\ostraka.jar"
 if "%~1"=="backup" set "CLASSES=%CLASSES%;%ROOT%\lib\backup\*"
 if "%~1"=="restore" set "CLASSES=%CLASSES%;%ROOT%\lib\backup\*"
+if "%~1"=="undo" set "CLASSES=%CLASSES%;%ROOT%\lib\backup\*"
 set "PROGRAM="
 if /i "%~n0"=="mongod" set "PROGRAM=mongod"
 if /i "%~n0"=="mongos" set "PROGRAM=mongos"

@@ -18,6 +18,7 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sync</artifactId><scope>test</scope></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-undo</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version><scope>test</scope></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-workload</artifactId><version>${project.version}</version><scope>test</scope></dependency>

@@ -26,6 +26,7 @@ public final class Main {
               mongos    Start a router (--configdb SET/HOST:PORT)
               backup    Back up a running cluster or replica set, or verify a backup
               restore   Restore a backup into new data directories
+              undo      Undo a mistaken write or drop, for one tenant or collection
               sync      Move a live deployment from or to MongoDB
               lab       Compare shard keys on your documents and queries
               test      Run the tests (from a source tree)
@@ -72,6 +73,7 @@ public final class Main {
             }
             case "train" -> Training.run(console); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
+            case "undo" -> runTool("io.ostraka.undo.cli.UndoTool", arguments);
             case "sync" -> runTool("io.ostraka.sync.cli.SyncTool", arguments);
             case "backup", "restore" ->
                 runTool(

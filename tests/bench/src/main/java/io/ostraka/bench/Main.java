@@ -22,6 +22,7 @@ import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.scale.ShardCountBench;
 import io.ostraka.bench.size.SeriesBench;
 import io.ostraka.bench.size.SizeBench;
+import io.ostraka.bench.size.UndoBench;
 import io.ostraka.bench.soak.SoakBench;
 import io.ostraka.bench.stream.StreamLatency;
 import java.nio.file.Path;
@@ -39,6 +40,7 @@ public final class Main {
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
+                   ostraka bench undo CASE [NAME=VALUE ...]   ostraka undo: tenant, whole, or the cost of history
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
                    ostraka bench search DIR [OPTION ...]  vector search beside pgvector; DIR keeps the downloads
                    ostraka bench rocks [SECONDS]        RocksDB alone: the limit of the storage
@@ -93,6 +95,7 @@ public final class Main {
             case "network" -> NetworkBench.run(Arrays.asList(rest));
             case "shards" -> ShardCountBench.run(Arrays.asList(rest));
             case "size" -> SizeBench.run(Arrays.asList(rest));
+            case "undo" -> UndoBench.run(Arrays.asList(rest));
             case "series" -> SeriesBench.run(Arrays.asList(rest));
             case "soak" -> SoakBench.run(Arrays.asList(rest));
             case "hot-shard" ->

@@ -30,7 +30,7 @@ public final class BackupSpecs {
     /** {@code {backupReadLog: id, offset, end} → {crc, data}}. */
     public static final CommandSpec<Fields> READ_LOG = CommandSpec.of("backupReadLog", admin(ACTION, READ));
 
-    /** {@code {backupProgress: timestamp | "reset", continuous?}}. Records up to which cluster time a backup can be restored. */
+    /** {@code {backupProgress: timestamp | "reset", oldest?, continuous?}}. Records which cluster times the backups can be restored to. */
     public static final CommandSpec<Fields> PROGRESS = CommandSpec.of("backupProgress", admin(ACTION, WRITE));
 
     private BackupSpecs() {}

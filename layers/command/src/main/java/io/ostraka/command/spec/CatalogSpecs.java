@@ -12,6 +12,7 @@ import static io.ostraka.command.dispatch.CommandTrait.NAMES_NAMESPACE;
 import static io.ostraka.command.dispatch.CommandTrait.TRANSACTION_STATEMENT;
 
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.CommandTrait;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.request.catalog.CappedRequest;
@@ -24,6 +25,7 @@ import io.ostraka.command.request.catalog.ListDatabasesRequest;
 import io.ostraka.command.request.catalog.ListIndexesRequest;
 import io.ostraka.command.request.catalog.RenameRequest;
 import io.ostraka.command.request.catalog.SearchIndexRequest;
+import io.ostraka.command.request.catalog.SnapshotCatalogRequest;
 import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
@@ -57,6 +59,13 @@ public final class CatalogSpecs {
             CommandSpec.of("listDatabases", admin("listDatabases", READ)).withParser(ListDatabasesRequest::parse);
     public static final CommandSpec<ListIndexesRequest> LIST_INDEXES =
             CommandSpec.of("listIndexes", read("listIndexes")).withParser(ListIndexesRequest::parse);
+
+    /** {@code {snapshotCatalog: 1, collection?}}. Lists a database, or describes a collection, at {@code atClusterTime} or now. */
+    public static final CommandSpec<SnapshotCatalogRequest> SNAPSHOT_CATALOG = CommandSpec.of(
+                    "snapshotCatalog", database("listCollections", READ))
+            .withParser(SnapshotCatalogRequest::parse)
+            .with(CommandTrait.AT_SNAPSHOT);
+
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR =
             CommandSpec.of("planCacheClear", read("planCacheWrite")).withParser(PlanCacheRequest::parse);
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR_FILTERS = CommandSpec.of(

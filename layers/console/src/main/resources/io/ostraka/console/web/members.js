@@ -73,6 +73,24 @@ function memberRow(member, previous) {
   ];
 }
 
+/** Shows how far back `ostraka undo` can read. */
+function undoCard(cluster) {
+  const date = (millis) => new Date(millis).toLocaleString("en-GB");
+  const primaries = allMembers(cluster).filter(({ state }) => state === "PRIMARY");
+  const starts = primaries.flatMap(({ historyFrom }) => historyFrom ?? []);
+  const start = Math.max(...starts);
+  const backup = cluster.configServers.find(({ state }) => state === "PRIMARY")?.backup;
+  const history = starts.length === 0 ? "unknown" : start > 0 ? `since ${date(start)}` : "complete";
+  const since = backup?.restorableFrom ? `from ${date(backup.restorableFrom)} ` : "";
+  const backups = backup ? `${since}to ${date(Math.max(...Object.values(backup.restorableUntil)))}` : "none reported";
+  return card(
+    "Undo",
+    "the times that ostraka undo can return to",
+    row(muted("Snapshot history"), push(history)),
+    row(muted("Backups"), push(backups)),
+  );
+}
+
 function topology(cluster, previous) {
   const members = (list) => list.map((member) => memberRow(member, previous));
   const highest = Math.max(...cluster.shards.map(load));
@@ -103,6 +121,7 @@ function topology(cluster, previous) {
       "div.grid",
       card("Routers", "", members(cluster.routers)),
       card("Config servers", "", members(cluster.configServers)),
+      undoCard(cluster),
     ),
   ];
 }

@@ -6,6 +6,7 @@ import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -17,17 +18,25 @@ import org.jspecify.annotations.NullMarked;
 public record BackupProgress(Snapshots snapshots, AtomicWrite writer) {
     private static final BsonString ID = new BsonString("backupProgress");
     private static final String TIMES = "restorableUntil";
+    private static final String OLDEST = "restorableFrom";
 
     /** A single backup leaves the time of continuous backups in place, so that it cannot hide that those have stopped. */
-    public void report(BsonTimestamp restorable, boolean continuous, Operation operation) {
-        BsonDateTime date = new BsonDateTime(Integer.toUnsignedLong(restorable.getTime()) * 1000);
+    public void report(
+            BsonTimestamp restorable, Optional<BsonTimestamp> oldest, boolean continuous, Operation operation) {
+        BsonDateTime date = dateOf(restorable);
         var _ = writer.run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
             BsonDocument byMode = continuous
                     ? new BsonDocument("continuous", date)
                     : status().getDocument(TIMES, new BsonDocument()).clone().append("single", date);
-            write.put(Catalog.SET_CONFIG, new BsonDocument("_id", ID).append(TIMES, byMode));
+            BsonDocument stored = new BsonDocument("_id", ID).append(TIMES, byMode);
+            oldest.ifPresent(time -> stored.append(OLDEST, dateOf(time)));
+            write.put(Catalog.SET_CONFIG, stored);
             return true;
         });
+    }
+
+    private static BsonDateTime dateOf(BsonTimestamp time) {
+        return new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000);
     }
 
     /** Forgets all reports, for an operator who has ended backups on purpose. */
@@ -38,8 +47,9 @@ public record BackupProgress(Snapshots snapshots, AtomicWrite writer) {
 
     /** Returns the section of {@code serverStatus}, which is empty before the first report. */
     public BsonDocument status() {
-        return Lookup.setDocument(snapshots, ID)
-                .map(stored -> new BsonDocument(TIMES, stored.getDocument(TIMES)))
-                .orElseGet(BsonDocument::new);
+        BsonDocument status = new BsonDocument();
+        Lookup.setDocument(snapshots, ID).ifPresent(status::putAll);
+        status.remove("_id");
+        return status;
     }
 }

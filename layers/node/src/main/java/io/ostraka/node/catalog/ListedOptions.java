@@ -4,6 +4,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.search.SearchIndexSpec;
+import java.util.List;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNumber;
@@ -38,6 +40,29 @@ public final class ListedOptions {
     /** Returns the specification of an index as MongoDB can create it. */
     public static RawDocument of(IndexDefinition index) {
         return RawDocument.of(of(index.toDocument().toBson()));
+    }
+
+    /** Returns the specifications of the indexes that are ready. */
+    public static List<RawDocument> indexes(ReadableCollection entry) {
+        return entry.listedIndexes().stream()
+                .filter(IndexEntry::isReady)
+                .map(index -> index(entry, index))
+                .toList();
+    }
+
+    private static RawDocument index(ReadableCollection entry, IndexEntry index) {
+        if (!entry.isClustered() || !index.definition().isId()) {
+            return of(index.definition());
+        }
+        BsonDocument clustered =
+                entry.options().getDocument("clusteredIndex").clone().append("clustered", BsonBoolean.TRUE);
+        if (entry.options().get("collation") instanceof BsonDocument collation) {
+            clustered.put("collation", collation);
+        }
+        if (entry.options().get("expireAfterSeconds") instanceof BsonNumber seconds) {
+            clustered.put("expireAfterSeconds", new BsonInt32(seconds.intValue()));
+        }
+        return RawDocument.of(of(clustered));
     }
 
     /** Returns a copy in which the validation level and action are explicit. */

@@ -20,6 +20,7 @@ import io.ostraka.node.command.collection.DropDatabaseCommand;
 import io.ostraka.node.command.collection.ListCollectionsCommand;
 import io.ostraka.node.command.collection.ListDatabasesCommand;
 import io.ostraka.node.command.collection.RenameCollectionCommand;
+import io.ostraka.node.command.collection.SnapshotCatalogCommand;
 import io.ostraka.node.command.index.CreateIndexesCommand;
 import io.ostraka.node.command.index.DropIndexesCommand;
 import io.ostraka.node.command.index.GlobalIndexCommands;
@@ -284,6 +285,8 @@ public final class NodeCommands {
                 new ListIndexesCommand(reading, parts.cursors()),
                 new ReIndexCommand(member.snapshots(), member.indexes(), member.set()),
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
+                new SnapshotCatalogCommand(
+                        reading, member.set(), member.settings().guard(), member::formatVersion),
                 new SplitVectorCommand(reading),
                 update,
                 new ValidateCommand(reading, member.writeUnits().indexer(), member::context, member.background()),

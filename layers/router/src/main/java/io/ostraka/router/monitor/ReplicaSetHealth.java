@@ -60,6 +60,11 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
         for (String name : List.of("diskUsedBytes", "diskTotalBytes", "diskAvailableBytes", "diskReserveBytes")) {
             Optional.ofNullable(section(status, "rocksdb").get(name)).ifPresent(bytes -> member.append(name, bytes));
         }
+        Optional.ofNullable(section(status, "snapshotHistory").get("readableFrom"))
+                .ifPresent(date -> member.append("historyFrom", date));
+        Optional.of(section(status, "backup"))
+                .filter(backup -> !backup.isEmpty())
+                .ifPresent(backup -> member.append("backup", backup));
         member.append("problems", section(section(status, "health"), "problems"));
         if (flag(repl, "isWritablePrimary")) {
             member.append("hasShardData", section(status, "sharding").containsKey("configsvrConnectionString"));

@@ -74,6 +74,10 @@ public final class Authorizer {
 
         rule(Listings::databases, "listDatabases");
         rule(Listings::collections, "listCollections");
+        rule(
+                (caller, fields) ->
+                        caller.require(Resource.ofDatabase(fields.database()), "listCollections", "listIndexes"),
+                "snapshotCatalog");
         rule((caller, fields) -> Listings.operations(caller, fields, router), "currentOp");
         rule(
                 (caller, fields) -> DataRules.aggregate(caller, fields, Listings.ownRows(caller, fields, router)),

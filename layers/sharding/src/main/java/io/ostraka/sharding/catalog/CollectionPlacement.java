@@ -24,18 +24,7 @@ final class CollectionPlacement {
     }
 
     static CollectionPlacement of(CollectionRow row, Collection<ChunkRow> rows) {
-        RoutingTable.Head head = new RoutingTable.Head(
-                row.namespace(),
-                row.uuid(),
-                row.key(),
-                row.unique(),
-                !row.isUnsplittable(),
-                row.generation(),
-                StoredGlobalIndex.published(row.document()));
-        return new CollectionPlacement(
-                row,
-                ChunkRows.of(rows),
-                RoutingTable.of(head, rows.stream().map(ChunkRow::toChunk).toList()));
+        return new CollectionPlacement(row, ChunkRows.of(rows), row.routingTable(rows));
     }
 
     CollectionRow row() {

@@ -3,9 +3,11 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.index.IndexDefinition;
+import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -86,6 +88,13 @@ public record CollectionRow(
         BsonDocument row = document.clone();
         row.put("defaultCollation", collation);
         return new CollectionRow(namespace, uuid, key, generation, row);
+    }
+
+    /** Builds the routing table from all of the collection's chunks. */
+    public RoutingTable routingTable(Collection<ChunkRow> chunks) {
+        RoutingTable.Head head = new RoutingTable.Head(
+                namespace, uuid, key, unique(), !isUnsplittable(), generation, StoredGlobalIndex.published(document));
+        return RoutingTable.of(head, chunks.stream().map(ChunkRow::toChunk).toList());
     }
 
     public boolean unique() {

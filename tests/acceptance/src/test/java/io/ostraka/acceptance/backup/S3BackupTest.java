@@ -10,6 +10,8 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.acceptance.undo.History;
+import io.ostraka.acceptance.undo.UndoRun;
 import io.ostraka.backup.archive.ObjectStore;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.cli.BackupTool;
@@ -188,6 +190,36 @@ class S3BackupTest {
                     .hasSize(megabytes)
                     .containsOnly(true);
         }
+    }
+
+    @Test
+    void anUndoReadsAnEncryptedBackup() throws IOException {
+        options.add("--encryptionKeyFile=" + Files.writeString(directory.resolve("key"), "A".repeat(43)));
+        new Admin(client).run("{enableSharding: 'bulk', primaryShard: 'shard1'}");
+        BsonTimestamp time;
+        try (ToolRun following = run("backup", "--follow", "--network-only", uri, "--to", ARCHIVE)) {
+            following.awaitOutput("covers");
+            insertMegabytes(0, 2);
+            time = client.getDatabase("bulk")
+                    .runCommand(new Document("snapshotCatalog", 1))
+                    .get("atClusterTime", BsonTimestamp.class);
+            bulk(client).drop();
+        }
+        String shard = new Admin(client)
+                .config("shards")
+                .find(new Document("_id", "shard1"))
+                .first()
+                .getString("host");
+        History.expire("mongodb://" + shard.substring(shard.indexOf('/') + 1), time);
+
+        Stream<Object> undo = Stream.of(
+                "--ns", "bulk", "--time", time, "--backup", ARCHIVE, "--dir", directory.resolve("undo"), "--apply");
+        assertThat(new UndoRun(
+                                "mongodb://" + cluster.router(),
+                                Stream.concat(undo, options.stream()).toArray())
+                        .succeeds())
+                .contains("Source: the backup");
+        assertThat(bulk(client).find()).containsExactlyInAnyOrder(megabyte(0), megabyte(1));
     }
 
     @Test

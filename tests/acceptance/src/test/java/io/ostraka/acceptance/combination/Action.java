@@ -25,6 +25,7 @@ record Action(String name, int weight, String commands, Predicate<Turn> applies,
                         ChunkActions.ALL,
                         KeyActions.ALL,
                         TopologyActions.ALL,
+                        UndoActions.ALL,
                         MaintenanceActions.ALL)
                 .flatMap(List::stream)
                 .toList();

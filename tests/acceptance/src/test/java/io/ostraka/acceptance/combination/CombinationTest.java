@@ -17,6 +17,7 @@ class CombinationTest {
     private static final String SEED = "combination.seed";
     private static final List<Action> REAL_ONLY = List.of(
             ShapeActions.CHANGE_SEARCH_INDEX,
+            UndoActions.UNDO,
             MaintenanceActions.RESYNC,
             MaintenanceActions.CONFIG_OUTAGE,
             MaintenanceActions.BACK_UP);

@@ -100,6 +100,7 @@ class BrowserTest {
                     url,
                     "click:Members",
                     "Config servers",
+                    "Snapshot history",
                     "click:" + router,
                     "Uptime",
                     "Java heap",

@@ -30,7 +30,8 @@ class AuthorizationMatrixTest {
     private static final Path MATRIX = Path.of("src/test/resources/authorization-matrix.txt");
 
     /** The commands that MongoDB lacks. Their rows state what Ostraka allows. */
-    private static final List<String> EXTENSIONS = List.of("finalizeReshardCollection", "revertReshardCollection");
+    private static final List<String> EXTENSIONS =
+            List.of("finalizeReshardCollection", "revertReshardCollection", "snapshotCatalog");
 
     private static final int UNAUTHORIZED = 13;
     private static final List<String> USERS = Stream.concat(

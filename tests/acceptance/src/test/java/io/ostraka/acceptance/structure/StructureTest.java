@@ -56,12 +56,13 @@ class StructureTest {
         "router",
         "server",
         "backup",
+        "undo",
         "sync",
         "lab"
     };
 
     private static final String CHECKED =
-            "core query wire command security storage replication replica-set node search sharding router lab-core console server lab backup sync junit";
+            "core query wire command security storage replication replica-set node search sharding router lab-core console server lab backup sync undo junit";
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 
@@ -158,12 +159,14 @@ class StructureTest {
                         "picocli..",
                         "io.ostraka.backup.cli..",
                         "io.ostraka.sync.cli..",
+                        "io.ostraka.undo.cli..",
                         "io.ostraka.server.cli..",
                         "io.ostraka.lab.cli.."),
                 only(
                         "com.mongodb..",
                         "io.ostraka.backup..",
                         "io.ostraka.sync..",
+                        "io.ostraka.undo..",
                         "io.ostraka.junit..",
                         "io.ostraka.lab.."),
                 only("io.ostraka.lab.recipe..", "io.ostraka.lab.recipe..", "io.ostraka.lab.cli.."),

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.stream.Collectors;
@@ -89,6 +90,18 @@ public record Archive(ObjectStore store) implements AutoCloseable {
             }
         }
         return all;
+    }
+
+    /** Returns the oldest readable manifest, without reading the later ones. */
+    public Optional<Manifest> oldest() throws IOException {
+        for (String backup : backups()) {
+            try {
+                return Optional.of(manifest(backup));
+            } catch (BackupException unreadable) {
+                // A later backup may be intact.
+            }
+        }
+        return Optional.empty();
     }
 
     public String createBackup() throws IOException {

@@ -2,6 +2,7 @@ package io.ostraka.backup.archive;
 
 import io.ostraka.core.time.Clock;
 import java.io.PrintWriter;
+import java.nio.file.FileSystems;
 import java.util.Locale;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
@@ -28,6 +29,15 @@ public final class Reporter {
 
     public static String megabytes(long bytes) {
         return String.format(Locale.ROOT, "%,.1f MB", bytes / (double) (1 << 20));
+    }
+
+    /** Quotes an argument if the platform's shell would split or expand it. */
+    public static String quote(String argument) {
+        if (argument.matches("[\\w./-]+")) {
+            return argument;
+        }
+        boolean windows = FileSystems.getDefault().getSeparator().equals("\\");
+        return windows ? '"' + argument + '"' : "'" + argument.replace("'", "'\\''") + "'";
     }
 
     public synchronized void begin(String name, long bytes) {

@@ -118,8 +118,8 @@ public final class BackupJob {
             } else {
                 RunningBackup backup = take();
                 backup.release();
-                deployment.reportProgress(backup.manifest());
                 archive.prune(settings.keep());
+                reportProgress(backup.manifest());
             }
         }
     }
@@ -174,6 +174,10 @@ public final class BackupJob {
         }
     }
 
+    private void reportProgress(Manifest latest) throws IOException {
+        deployment.reportProgress(latest, archive.oldest().orElse(latest));
+    }
+
     private boolean isDue(TimeRange range) {
         return range.last().getTime() - range.first().getTime()
                 >= settings.interval().toSeconds();
@@ -187,7 +191,7 @@ public final class BackupJob {
                 backup.manifest().writePositions();
                 if (nextProgress.hasPassed()) {
                     nextProgress = Deadline.in(Clock.SYSTEM, PROGRESS_INTERVAL.toMillis());
-                    deployment.reportProgress(backup.manifest());
+                    reportProgress(backup.manifest());
                 }
             } catch (DiscontinuityException e) {
                 Manifest stored = archive.manifest(backup.manifest().directory());

@@ -126,9 +126,10 @@ final class Deployment {
     }
 
     /** Lets the deployment export how far it is backed up. A failure does not affect the backup. */
-    void reportProgress(Manifest manifest) {
+    void reportProgress(Manifest manifest, Manifest oldest) {
         BsonDocument command = new BsonDocument(
                         BackupSpecs.PROGRESS.name(), manifest.range().last())
+                .append("oldest", oldest.range().first())
                 .append("continuous", BsonBoolean.valueOf(settings.follow()));
         try {
             admin.withTimeout(BEST_EFFORT_TIMEOUT_SECONDS, TimeUnit.SECONDS)

@@ -106,7 +106,8 @@ public final class BackupTool {
         return FAILED;
     }
 
-    private static RequestedTime parseTime(String text) {
+    /** Converts the value of an option. */
+    public static RequestedTime parseTime(String text) {
         try {
             return RequestedTime.parse(text);
         } catch (BackupException e) {

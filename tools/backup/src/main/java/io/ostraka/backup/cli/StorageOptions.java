@@ -18,9 +18,9 @@ import picocli.CommandLine.Option;
 
 /** The options that say how to open an archive. */
 @NullMarked
-final class StorageOptions {
+public final class StorageOptions {
     /** How long a command without {@code --follow} waits for the servers or the store. */
-    static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
+    public static final Duration OUTAGE_TIMEOUT = Duration.ofMinutes(5);
 
     @Option(names = "--endpoint", paramLabel = "URL", description = "The S3-compatible service (default: Amazon S3).")
     private @Nullable String endpoint;
@@ -35,7 +35,7 @@ final class StorageOptions {
         return location.matches("(?is)\\w{2,}://.*|s3:.*");
     }
 
-    Optional<String> problem(String location) {
+    public Optional<String> problem(String location) {
         if (!isUrl(location)) {
             return endpoint == null
                     ? Optional.empty()
@@ -49,7 +49,7 @@ final class StorageOptions {
         }
     }
 
-    Archive open(String location, Duration outageTimeout, Reporter reporter) throws IOException {
+    public Archive open(String location, Duration outageTimeout, Reporter reporter) throws IOException {
         ObjectStore plain = isUrl(location)
                 ? new S3Store(S3Location.parse(location, Optional.ofNullable(endpoint)), outageTimeout, reporter)
                 : new DirectoryStore(Path.of(location));

@@ -30,6 +30,13 @@ public record DdlOperation(
                 && event.map(at -> time.compareTo(at) < 0).orElseGet(() -> time.compareTo(logEnd) <= 0);
     }
 
+    /** Returns the new name that a rename gives. */
+    public Optional<String> target() {
+        return Optional.of(details)
+                .filter(_ -> command.equals("renameCollection"))
+                .map(text -> text.replaceFirst("^to ", "").replaceFirst(", replacing it$", ""));
+    }
+
     @Override
     public String toString() {
         // Clients choose the names, which must not forge lines of output.

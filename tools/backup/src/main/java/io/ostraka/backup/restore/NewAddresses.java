@@ -2,6 +2,7 @@ package io.ostraka.backup.restore;
 
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Manifest;
+import io.ostraka.backup.archive.Reporter;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -150,8 +151,8 @@ final class NewAddresses {
     /** Returns the commands that start the restored deployment. */
     List<String> startCommands(Path target, List<Manifest.Part> parts, boolean secured) {
         if (isEmbedded()) {
-            return List.of("ostraka cluster --data " + quote(target) + " --shards " + (parts.size() - 1)
-                    + (secured ? " --auth" : ""));
+            return List.of("ostraka cluster --data " + Reporter.quote(target.toString()) + " --shards "
+                    + (parts.size() - 1) + (secured ? " --auth" : ""));
         }
         String key = secured ? " --keyFile FILE" : "";
         List<String> commands = new ArrayList<>();
@@ -160,22 +161,13 @@ final class NewAddresses {
             String role = (isConfig(part) ? " --configsvr" : " --shardsvr") + " --bind_ip "
                     + host.substring(0, host.lastIndexOf(':')) + " --port " + port(host);
             commands.add("ostraka mongod --replSet " + part.replicaSet() + " --dbpath "
-                    + quote(target.resolve(part.replicaSet())) + (manifest.isSharded() ? role : "") + key);
+                    + Reporter.quote(target.resolve(part.replicaSet()).toString()) + (manifest.isSharded() ? role : "")
+                    + key);
         }
         if (manifest.isSharded()) {
             commands.add("ostraka mongos --configdb " + configServers() + key);
         }
         return commands;
-    }
-
-    /** Quotes a path if the platform's shell would split or expand it. */
-    private static String quote(Path path) {
-        String text = path.toString();
-        if (text.matches("[\\w./-]+")) {
-            return text;
-        }
-        boolean windows = path.getFileSystem().getSeparator().equals("\\");
-        return windows ? '"' + text + '"' : "'" + text.replace("'", "'\\''") + "'";
     }
 
     private static boolean isConfig(Manifest.Part part) {

@@ -13,21 +13,16 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.PrivateFiles;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.member.OfflineMember;
-import io.ostraka.node.transaction.CommitDecisions;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.RestoredCluster;
-import io.ostraka.server.process.Version;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.DataFolder;
-import io.ostraka.storage.directory.Stamp;
 import java.io.IOException;
-import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -39,7 +34,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -60,6 +54,7 @@ public final class RestoreJob {
     private final BsonTimestamp time;
     private final List<Manifest.Part> parts;
     private final NewAddresses addresses;
+    private final StoreRestorer restorer;
     private final Reporter reporter;
 
     /** The undelivered commit times of each restored coordinator. */
@@ -77,6 +72,7 @@ public final class RestoreJob {
         this.reporter = reporter;
         manifest = point.manifest();
         time = point.time();
+        restorer = new StoreRestorer(archive, point, reporter);
         addresses = new NewAddresses(manifest, hosts);
         parts = manifest.parts().stream()
                 .filter(part -> only.isEmpty() || only.contains(part.replicaSet()))
@@ -146,22 +142,22 @@ public final class RestoreJob {
                         .flatMap(part -> part.checkpoint().files().stream())
                         .mapToLong(StoredFile::size)
                         .sum());
-        Parallel.forEach(parts, part -> copy(part, staging));
+        Parallel.forEach(parts, part -> restorer.copy(part, staging));
         reporter.begin(
                 "Replaying redo logs",
                 parts.stream().mapToLong(part -> part.log().bytes()).sum());
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT.withVerification(0))) {
             Parallel.forEach(parts, part -> {
-                try (DataFolder folder = lock(part, staging);
+                try (DataFolder folder = StoreRestorer.lock(part, staging);
                         OfflineMember member = new OfflineMember(folder, resources)) {
-                    replay(part, member);
+                    restorer.replay(part, member);
                     member.finishReplay();
                     addresses.store(part, time, member);
                     inspect(part, member);
                 }
             });
             Parallel.forEach(undecided, part -> {
-                try (DataFolder folder = lock(part, staging);
+                try (DataFolder folder = StoreRestorer.lock(part, staging);
                         OfflineMember member = new OfflineMember(folder, resources)) {
                     resolve(member);
                 }
@@ -169,44 +165,8 @@ public final class RestoreJob {
         }
     }
 
-    private static DataFolder lock(Manifest.Part part, Path staging) throws IOException {
-        Path directory = staging.resolve(part.replicaSet());
-        Archive.createPrivateDirectory(directory);
-        Ids ids = Ids.system();
-        return DataFolder.open(directory, Version.PROGRAM, () -> Stamp.fresh(Version.PROGRAM, ids.uuid(), ids.uuid()));
-    }
-
-    private void copy(Manifest.Part part, Path staging) throws IOException {
-        try (DataFolder folder = lock(part, staging)) {
-            Path store = Files.createDirectory(folder.path().resolve("db"));
-            Parallel.forEach(part.checkpoint().files(), file -> {
-                Path copy = store.resolve(file.name());
-                try (OutputStream out = Files.newOutputStream(copy)) {
-                    archive.copy(file, out);
-                }
-                Durable.sync(copy);
-                reporter.advance(file.size());
-            });
-            Durable.sync(store);
-        }
-    }
-
-    private void replay(Manifest.Part part, OfflineMember member) {
-        var _ = manifest.redo(part).scan(part.log().bytes(), record -> {
-            record.upTo(time.getValue()).ifPresent(member::replay);
-            if (Long.compareUnsigned(record.time(), time.getValue()) > 0) {
-                return false;
-            }
-            reporter.advance(record.size());
-            return true;
-        });
-    }
-
     private void inspect(Manifest.Part part, OfflineMember member) {
-        decisions.put(
-                part.shard(),
-                member.decisions().stream()
-                        .collect(Collectors.toMap(CommitDecisions.Decision::id, CommitDecisions.Decision::time)));
+        decisions.put(part.shard(), StoreRestorer.commitTimes(member));
         try (Snapshot snapshot = member.snapshots().open()) {
             if (!snapshot.prepared().isEmpty()) {
                 undecided.add(part);

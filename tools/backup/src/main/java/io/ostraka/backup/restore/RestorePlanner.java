@@ -12,6 +12,7 @@ import io.ostraka.backup.ddl.DdlOperation;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,8 +38,14 @@ public final class RestorePlanner {
 
     /** Returns the wanted time, or the latest earlier one that excludes the operations with later change events. */
     public RestorePoint at(RequestedTime wanted) throws IOException {
+        return at(wanted, _ -> true);
+    }
+
+    /** Like {@link #at(RequestedTime)}, but moves back only for the relevant operations. */
+    public RestorePoint at(RequestedTime wanted, Predicate<DdlOperation> relevant) throws IOException {
         BsonTimestamp time = RestorePoint.select(archive, Optional.of(wanted)).time();
-        return excludePending(time, operationsNear(time));
+        return excludePending(
+                time, operationsNear(time).stream().filter(relevant).toList());
     }
 
     /** Returns the point before the operation that started, or had its change event, at a time. */

@@ -81,8 +81,7 @@ public final class Catalog {
                 .into(new ArrayList<>())) {
             String namespace = database + "." + text(entry, "name");
             if (isUserNamespace(namespace) && selected.test(namespace)) {
-                BsonDocument options =
-                        withoutIcuVersion(decode(namespace, entry).getDocument("options", doc()));
+                BsonDocument options = options(namespace, entry);
                 found.add(
                         options.containsKey("viewOn")
                                 ? new Definition(namespace, options, List.of(), Placement.UNSHARDED)
@@ -96,8 +95,20 @@ public final class Catalog {
         return found;
     }
 
+    /** Returns the options of a listed collection, as {@code create} takes them. */
+    public static BsonDocument options(String namespace, RawBsonDocument entry) {
+        return withoutIcuVersion(decode(namespace, entry).getDocument("options", doc()));
+    }
+
     private static List<BsonDocument> indexes(Endpoint side, String namespace) {
-        return side.collection(namespace).listIndexes(RawBsonDocument.class).into(new ArrayList<>()).stream()
+        return indexes(
+                namespace,
+                side.collection(namespace).listIndexes(RawBsonDocument.class).into(new ArrayList<>()));
+    }
+
+    /** Returns listed indexes as {@code createIndexes} takes them. */
+    public static List<BsonDocument> indexes(String namespace, List<RawBsonDocument> listed) {
+        return listed.stream()
                 .map(index -> withoutIcuVersion(decode(namespace, index)))
                 // A clustered index is created with its collection, and otherwise acts as the _id index.
                 .map(index -> flag(index, "clustered")
@@ -133,10 +144,16 @@ public final class Catalog {
         if (entries.isEmpty() || flag(entries.getFirst(), "unsplittable")) {
             return Placement.UNSHARDED;
         }
-        BsonDocument entry = entries.getFirst();
+
         Function<BsonDocument, BsonDocument> named =
                 key -> buckets ? measurementFields(key, options.getDocument("timeseries")) : key;
-        List<BsonDocument> zones = side.list("config.tags", doc("ns", stored)).stream()
+        return placement(entries.getFirst(), side.list("config.tags", doc("ns", stored)), named);
+    }
+
+    /** Converts documents of {@code config.collections} and {@code config.tags}. {@code named} renames the fields of keys. */
+    public static Placement placement(
+            BsonDocument entry, List<BsonDocument> tags, Function<BsonDocument, BsonDocument> named) {
+        List<BsonDocument> zones = tags.stream()
                 .map(tag -> doc(
                         "zone",
                         text(tag, "tag"),

@@ -46,6 +46,8 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
             }
             if (!placement.parent().isEmpty()) {
                 command.put("colocateWith", new BsonString(placement.parent()));
+                Optional.ofNullable(placement.fields().get("colocateFields"))
+                        .ifPresent(count -> command.put("colocateFields", count));
             }
             placement
                     .globalUniqueIndexes()
@@ -53,6 +55,10 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
                     .ifPresent(value -> command.put(Placement.GLOBAL_UNIQUE, value));
             guard.run();
             target.admin(command);
+            if (placement.fields().get("keyDefaults") instanceof BsonDocument defaults) {
+                guard.run();
+                target.admin(doc("setShardKey", wanted.namespace(), "default", defaults));
+            }
         }
         createIndexes(
                 wanted,
@@ -113,7 +119,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
                 });
     }
 
-    private void createIndexes(Definition wanted, List<BsonDocument> indexes) {
+    public void createIndexes(Definition wanted, List<BsonDocument> indexes) {
         // An index that is listed without a collation would otherwise inherit the collection's.
         BsonDocument defaults = wanted.options().containsKey("collation") ? doc("collation", SIMPLE) : doc();
         if (!indexes.isEmpty()) {

@@ -1,20 +1,14 @@
 package io.ostraka.sync.cli;
 
 import com.mongodb.MongoException;
-import io.ostraka.core.Allowed;
-import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.client.Workers;
-import java.io.PrintWriter;
-import java.nio.charset.StandardCharsets;
-import java.util.Comparator;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import picocli.CommandLine;
 
@@ -23,33 +17,11 @@ import picocli.CommandLine;
 public final class SyncTool {
     private static final int FAILED = 1;
     private static final int BAD_OPTION = 2;
-    private static final long STOP_TIMEOUT_SECONDS = 30;
 
     private SyncTool() {}
 
-    @Allowed("the entry point owns the standard streams and signals")
     public static void main(String[] arguments) {
-        ServerLog log = ServerLog.quiet(System.err);
-        CompletableFuture<Boolean> stop = new CompletableFuture<>();
-        CompletableFuture<Integer> exit = new CompletableFuture<>();
-        Runtime.getRuntime().addShutdownHook(new Thread(() -> {
-            stop.complete(true);
-            Runtime.getRuntime()
-                    .halt(exit.completeOnTimeout(FAILED, STOP_TIMEOUT_SECONDS, TimeUnit.SECONDS)
-                            .join());
-        }));
-        try {
-            exit.complete(run(
-                    List.of(arguments),
-                    new Output(
-                            new PrintWriter(System.out, true, StandardCharsets.UTF_8),
-                            new PrintWriter(System.err, true, StandardCharsets.UTF_8)),
-                    stop));
-        } finally {
-            exit.complete(FAILED);
-            log.close();
-        }
-        System.exit(exit.join());
+        ToolMain.run((out, err, stop) -> run(List.of(arguments), new Output(out, err), stop));
     }
 
     /** Runs a step and returns its exit code. Completing {@code stop} ends it. */
@@ -83,21 +55,12 @@ public final class SyncTool {
                         : FAILED;
             }
         } catch (CommandLine.ParameterException e) {
-            output.warn(name + ": " + withoutUris(Failures.describe(e), arguments) + "\nRun '" + name
+            output.warn(name + ": " + ToolMain.withoutUris(Failures.describe(e), arguments) + "\nRun '" + name
                     + " --help' for the options.");
             return BAD_OPTION;
         } catch (MongoException | SyncException | StartRefused e) {
             output.warn(name + ": " + Failures.describe(e));
             return FAILED;
         }
-    }
-
-    /** The parser quotes the arguments that it rejects, which can hold passwords. */
-    private static String withoutUris(String message, List<String> arguments) {
-        return arguments.stream()
-                .map(argument -> argument.replaceFirst("^--[\\w-]+=", ""))
-                .filter(argument -> argument.contains("://") || argument.indexOf('@') > 0)
-                .sorted(Comparator.comparingInt(String::length).reversed())
-                .reduce(message, (shown, uri) -> shown.replace(uri, "URI"));
     }
 }

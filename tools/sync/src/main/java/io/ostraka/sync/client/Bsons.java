@@ -77,7 +77,7 @@ public final class Bsons {
     }
 
     /** Returns a view of the same bytes for the server's parser, which can copy a field without decoding it. */
-    static RawDocument raw(RawBsonDocument document) {
+    public static RawDocument raw(RawBsonDocument document) {
         return RawDocument.at(document.getBackingArray(), document.getByteOffset());
     }
 

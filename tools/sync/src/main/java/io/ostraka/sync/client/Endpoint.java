@@ -25,6 +25,7 @@ import java.util.function.Function;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -50,10 +51,15 @@ public final class Endpoint implements AutoCloseable {
 
     /** {@code role} names the side in errors. {@code connect} opens a client with the given application name. */
     public Endpoint(String role, Function<String, MongoClient> connect) {
-        this(role, connect, WriteBlock.BYPASSING_APPLICATION);
+        this(role, connect, WriteBlock.BYPASSING_APPLICATION, /* identified= */ true);
     }
 
-    private Endpoint(String role, Function<String, MongoClient> connect, String application) {
+    /** Connects as an ordinary application, which needs no role. The result has no {@link #identity}. */
+    public static Endpoint ofApplication(String role, Function<String, MongoClient> connect, String application) {
+        return new Endpoint(role, connect, application, /* identified= */ false);
+    }
+
+    private Endpoint(String role, Function<String, MongoClient> connect, String application, boolean identified) {
         this.connect = connect;
         client = connect.apply(application);
         try {
@@ -70,14 +76,7 @@ public final class Endpoint implements AutoCloseable {
             }
             version = text(build, "version");
             keepsEmptyTimestamps = !version.matches("[67]\\..*") || acceptsEmptyTimestampOption();
-            identity = (sharded
-                            ? list("config.version", doc()).getFirst().getObjectId("clusterId")
-                            : admin(doc("replSetGetConfig", 1))
-                                    .getDocument("config")
-                                    .getDocument("settings")
-                                    .getObjectId("replicaSetId"))
-                    .getValue()
-                    .toHexString();
+            identity = identified ? readIdentity() : "";
             now();
         } catch (RuntimeException e) {
             client.close();
@@ -86,6 +85,16 @@ public final class Endpoint implements AutoCloseable {
                     : "";
             throw new SyncException("Cannot use the " + role + ": " + Failures.describe(e) + remedy, e);
         }
+    }
+
+    private String readIdentity() {
+        BsonObjectId id = sharded
+                ? list("config.version", doc()).getFirst().getObjectId("clusterId")
+                : admin(doc("replSetGetConfig", 1))
+                        .getDocument("config")
+                        .getDocument("settings")
+                        .getObjectId("replicaSetId");
+        return id.getValue().toHexString();
     }
 
     /** Sends an insert without documents, which fails in any case. */
@@ -100,7 +109,7 @@ public final class Endpoint implements AutoCloseable {
 
     /** Connects as an ordinary application. Ostraka accepts the writes of a sync only while it is blocked. */
     public Endpoint openAsApplication() {
-        return new Endpoint("target", connect, "ostraka check");
+        return ofApplication("target", connect, "ostraka check");
     }
 
     /** Returns the MongoDB version that the server reports. */

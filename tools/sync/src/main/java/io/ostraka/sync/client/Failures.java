@@ -49,6 +49,7 @@ public final class Failures {
             246,
             249,
             251,
+            272,
             276,
             12586,
             12587,
@@ -62,6 +63,8 @@ public final class Failures {
                 || e instanceof MongoInterruptedException
                 || e instanceof MongoConnectionPoolClearedException
                 || e.hasErrorLabel("RetryableWriteError")
+                || e.hasErrorLabel(MongoException.TRANSIENT_TRANSACTION_ERROR_LABEL)
+                || e.hasErrorLabel(MongoException.UNKNOWN_TRANSACTION_COMMIT_RESULT_LABEL)
                 || e.hasErrorLabel("ResumableChangeStreamError")
                 || isTransient(e.getCode())
                 || (e.getCause() instanceof MongoException cause && isTransient(cause));

@@ -9,16 +9,11 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import java.util.List;
-import org.bson.BsonBoolean;
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonNumber;
 
 /**
  * {@code listIndexes}: a collection's indexes as a cursor. Those being built are not shown.
@@ -42,26 +37,8 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             ReadableCollection entry = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
-            shown = entry.listedIndexes().stream()
-                    .filter(IndexEntry::isReady)
-                    .map(index -> shown(entry, index))
-                    .toList();
+            shown = ListedOptions.indexes(entry);
         }
         return FirstBatch.of(shown, namespace.toString(), request.batchSize(), cursors, operation);
-    }
-
-    private static RawDocument shown(ReadableCollection entry, IndexEntry index) {
-        if (!entry.isClustered() || !index.definition().isId()) {
-            return ListedOptions.of(index.definition());
-        }
-        BsonDocument clustered =
-                entry.options().getDocument("clusteredIndex").clone().append("clustered", BsonBoolean.TRUE);
-        if (entry.options().get("collation") instanceof BsonDocument collation) {
-            clustered.put("collation", collation);
-        }
-        if (entry.options().get("expireAfterSeconds") instanceof BsonNumber seconds) {
-            clustered.put("expireAfterSeconds", new BsonInt32(seconds.intValue()));
-        }
-        return RawDocument.of(ListedOptions.of(clustered));
     }
 }

@@ -49,7 +49,8 @@ public final class BackupCommands {
 
     private record LogRequest(UUID lease, long offset, long end) {}
 
-    private record ProgressRequest(Optional<BsonTimestamp> restorable, boolean continuous) {}
+    private record ProgressRequest(
+            Optional<BsonTimestamp> restorable, Optional<BsonTimestamp> oldest, boolean continuous) {}
 
     private final WriteUnits units;
     private final Snapshots snapshots;
@@ -87,12 +88,13 @@ public final class BackupCommands {
                                 count(fields, "maxBytes")))
                         .handle(this::lease),
                 BackupSpecs.PROGRESS
-                        .withParser(fields ->
-                                new ProgressRequest(restorable(fields.own()), fields.bool("continuous", false)))
+                        .withParser(fields -> new ProgressRequest(
+                                restorable(fields.own()), fields.timestamp("oldest"), fields.bool("continuous", false)))
                         .handle((request, operation) -> {
                             request.restorable()
                                     .ifPresentOrElse(
-                                            time -> progress.report(time, request.continuous(), operation),
+                                            time -> progress.report(
+                                                    time, request.oldest(), request.continuous(), operation),
                                             () -> progress.reset(operation));
                             return new BsonDocument();
                         }),

@@ -1,6 +1,7 @@
 package io.ostraka.node.command.replication;
 
 import io.ostraka.core.file.Volume;
+import io.ostraka.core.operation.TimeEncoding;
 import io.ostraka.node.backup.BackupProgress;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionTrait;
@@ -13,11 +14,13 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /** A member's sections of {@code serverStatus}. */
@@ -51,6 +54,7 @@ public final class MemberSections {
                 "metrics",
                 () -> new BsonDocument("ttl", member.parameters().expiry().metrics()));
         sections.put("flowControl", member.writeUnits().admission().flow()::status);
+        sections.put("snapshotHistory", () -> history(member));
         sections.put("scrub", member.scrubber()::status);
         sections.put("backup", new BackupProgress(member.snapshots(), member.atomicWrite())::status);
         return sections;
@@ -67,6 +71,14 @@ public final class MemberSections {
     private static BsonDocument transactions(Member member) {
         try (Snapshot now = member.snapshot()) {
             return member.transactions().shown(now);
+        }
+    }
+
+    private static BsonDocument history(Member member) {
+        try (Snapshot now = member.snapshot()) {
+            long millis =
+                    TimeEncoding.ofFormat(member.formatVersion()).wallMillis(new BsonTimestamp(now.historyStart()));
+            return new BsonDocument("readableFrom", new BsonDateTime(millis));
         }
     }
 

@@ -1,0 +1,179 @@
+package io.ostraka.router.command;
+
+import io.ostraka.command.dispatch.DeclaredCommand;
+import io.ostraka.command.request.catalog.SnapshotCatalogRequest;
+import io.ostraka.command.spec.CatalogSpecs;
+import io.ostraka.command.transaction.SnapshotTime;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.TimeEncoding;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.ReadTimes;
+import io.ostraka.router.gather.ShardCursor;
+import io.ostraka.router.gather.ShardRequest;
+import java.util.ArrayList;
+import java.util.LinkedHashSet;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Implements {@code snapshotCatalog} from the config servers' metadata of the same time. A description gains {@code sharding},
+ * and the list of names gains {@code running}: the destructive DDL operations that had started and not ended.
+ */
+@NullMarked
+final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequest> {
+    /** The fields of {@code config.collections} that reveal no values of documents. */
+    private static final BsonDocument SHARDING_FIELDS = BsonDocument.parse("""
+            {uuid: 1, key: 1, unique: 1, unsplittable: 1, keyDefaults: 1, colocation: 1, globalUniqueIndexes: 1,
+             globalIndexes: {spec: 1, state: 1, zone: 1, entries: 1}}""");
+
+    private static final BsonDocument DESTRUCTIVE = BsonDocument.parse("""
+            {$or: [{'_id.type': {$in: ['dropCollection', 'dropDatabase', 'dropDatabaseSequence', 'renameCollection']}},
+                   {'request.command.dropIndexes': {$exists: true}}]}""");
+
+    private final ClusterServices services;
+
+    SnapshotCatalogOnCluster(ClusterServices services) {
+        super(CatalogSpecs.SNAPSHOT_CATALOG);
+        this.services = services;
+    }
+
+    @Override
+    public RawDocument run(SnapshotCatalogRequest request, Operation operation) {
+        ReadTimes times = services.gather().times();
+        times.checkReadConcern(operation); // The members trust the time.
+        Reader reader = new Reader(
+                services, request.database(), SnapshotTime.of(operation).orElseGet(times::next), operation);
+        return request.collection().map(reader::describe).orElseGet(reader::list);
+    }
+
+    private record Reader(ClusterServices services, String database, BsonTimestamp time, Operation operation) {
+        RawDocument list() {
+            Set<BsonValue> names = new LinkedHashSet<>();
+            primaryShard()
+                    .ifPresent(shard ->
+                            names.addAll(ask(shard, new RawBuilder()).toBson().getArray("names")));
+            Document inDatabase = new Document("$gt", database + ".").append("$lt", database + "/");
+            config(
+                            "collections",
+                            new Document("filter", new Document("_id", inDatabase))
+                                    .append("projection", new Document("_id", 1)))
+                    .stream()
+                    .map(collection ->
+                            Namespace.parse(collection.getString("_id").getValue()))
+                    .filter(SnapshotCatalogRequest::isListed)
+                    .forEach(namespace -> names.add(new BsonString(namespace.collection())));
+            var _ = services.shards().known(operation); // Loads the time encoding.
+            return new RawBuilder()
+                    .put("names", new BsonArray(List.copyOf(names)))
+                    .put("running", running())
+                    .put("atClusterTime", time)
+                    .put(
+                            "deploymentId",
+                            services.ofConfig("version", operation)
+                                    .getFirst()
+                                    .getObjectId("clusterId")
+                                    .getValue()
+                                    .toHexString())
+                    .put("signedIncrements", services.shards().timeEncoding() == TimeEncoding.SIGNED)
+                    .build();
+        }
+
+        private BsonArray running() {
+            BsonArray running = new BsonArray();
+            for (BsonDocument coordinator : config("coordinators", new Document("filter", DESTRUCTIVE))) {
+                BsonDocument id = coordinator.getDocument("_id");
+                Stream.concat(
+                                Stream.of(id.get("ns")),
+                                Stream.ofNullable(coordinator
+                                        .getDocument("request", coordinator)
+                                        .get("to")))
+                        .filter(name ->
+                                name instanceof BsonString text && (text.getValue() + ".").startsWith(database + "."))
+                        .forEach(name -> running.add(new BsonDocument("type", id.get("type")).append("ns", name)));
+            }
+            return running;
+        }
+
+        RawDocument describe(Namespace namespace) {
+            Optional<BsonDocument> tracked =
+                    first("collections", new Document("_id", namespace.toString()), SHARDING_FIELDS);
+            RawCursor description = tracked.map(this::owner)
+                    .orElseGet(this::primaryShard)
+                    .map(shard -> ask(shard, new RawBuilder().put("collection", namespace.collection()))
+                            .find("collection"))
+                    .orElse(null);
+            if (description == null) {
+                if (tracked.isPresent()) {
+                    throw ErrorCode.MIGRATION_CONFLICT.because(
+                            "Collection %s was being created, dropped or renamed at the snapshot's time. Choose another time.",
+                            namespace);
+                }
+                return RawDocument.EMPTY;
+            }
+            RawBuilder reply = new RawBuilder().openDocument("collection").elements(description.document());
+            tracked.ifPresent(sharding -> reply.put("sharding", sharding));
+            return reply.close().build();
+        }
+
+        private Optional<ShardId> primaryShard() {
+            return first("databases", new Document("_id", database), new BsonDocument())
+                    .map(found -> new ShardId(found.getString("primary").getValue()));
+        }
+
+        private Optional<ShardId> owner(BsonDocument collection) {
+            return first("chunks", new Document("uuid", collection.get("uuid")), new BsonDocument())
+                    .map(chunk -> new ShardId(chunk.getString("shard").getValue()));
+        }
+
+        private Optional<BsonDocument> first(String collection, Document filter, BsonDocument projection) {
+            return config(
+                            collection,
+                            new Document("filter", filter)
+                                    .append("projection", projection)
+                                    .append("limit", 1))
+                    .stream()
+                    .findFirst();
+        }
+
+        private List<BsonDocument> config(String collection, Document arguments) {
+            RawDocument find = atTime(
+                    new RawBuilder().put("find", collection).elements(RawDocument.of(arguments.toBsonDocument())));
+            List<BsonDocument> found = new ArrayList<>();
+            ShardCursor.onConfig(services.config(), "config", find, operation)
+                    .forEach(operation, each -> found.add(each.toBson()));
+            return found;
+        }
+
+        private RawDocument ask(ShardId shard, RawBuilder arguments) {
+            RawDocument command = atTime(new RawBuilder()
+                    .put(CatalogSpecs.SNAPSHOT_CATALOG.name(), 1)
+                    .elements(arguments.build()));
+            return services.gather()
+                    .replies(database, List.of(ShardRequest.read(shard, command)), operation)
+                    .getFirst();
+        }
+
+        private RawDocument atTime(RawBuilder command) {
+            return command.openDocument("readConcern")
+                    .put("level", "snapshot")
+                    .put("atClusterTime", time)
+                    .close()
+                    .build();
+        }
+    }
+}

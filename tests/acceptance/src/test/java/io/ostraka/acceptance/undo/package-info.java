@@ -1,0 +1,2 @@
+/** Runs {@code ostraka undo} against clusters and replica sets. */
+package io.ostraka.acceptance.undo;

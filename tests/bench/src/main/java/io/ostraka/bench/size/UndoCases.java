@@ -1,0 +1,159 @@
+package io.ostraka.bench.size;
+
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.InsertManyOptions;
+import com.mongodb.client.model.Updates;
+import io.ostraka.core.check.Check;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.LongStream;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonTimestamp;
+import org.bson.conversions.Bson;
+import org.jspecify.annotations.NullMarked;
+
+/** Undoes mistakes on three shards, with the tool in a heap of 256 MB. */
+@NullMarked
+final class UndoCases implements AutoCloseable {
+    private static final int TENANTS = 1_000;
+    private static final int SHARDS = 3;
+    private static final int ROUNDS = 3;
+
+    private final List<Server> servers = new ArrayList<>();
+    private final Server router;
+    private final MongoCollection<BsonDocument> events;
+    private final long ownEvents;
+    private int undos;
+
+    /** The first {@code ownEvents} belong to tenant 0. */
+    private UndoCases(long ownEvents, long count) throws IOException {
+        this.ownEvents = ownEvents;
+        String[] history = {"--setParameter", "minSnapshotHistoryWindowInSeconds=86400"};
+        for (int i = 0; i <= SHARDS; i++) {
+            servers.add(SizeBench.ostraka(
+                    i,
+                    Stream.concat(
+                                    Stream.of(i == SHARDS ? "--configsvr" : "--shardsvr", "--replSet", "set" + i),
+                                    Stream.of(history))
+                            .toArray(String[]::new)));
+            servers.getLast().initiate();
+        }
+        router = new Server(
+                SizeBench.launcher("1280m", "mongos"),
+                directory("router"),
+                SizeBench.port(SHARDS + 1),
+                "--configdb",
+                "set" + SHARDS + "/" + servers.getLast().host);
+        for (int i = 0; i < SHARDS; i++) {
+            router.admin("{addShard: 'set" + i + "/" + servers.get(i).host + "'}");
+        }
+        servers.addFirst(router);
+        router.admin("{balancerStop: 1}");
+        router.admin("{enableSharding: 'bench', primaryShard: 'set0'}");
+        router.admin("{shardCollection: 'bench.events', key: {tenant: 1}}");
+        for (int i = 1; i < SHARDS; i++) {
+            router.admin("{moveRange: 'bench.events', min: {tenant: " + i * TENANTS / SHARDS
+                    + "}, max: {tenant: {$maxKey: 1}}, toShard: 'set" + i + "'}");
+        }
+        events = router.collection("events");
+        for (long first = 0; first < count; first += Events.BATCH) {
+            events.insertMany(
+                    LongStream.range(first, first + Events.BATCH)
+                            .mapToObj(number -> Events.event(number).append("tenant", tenantOf(number)))
+                            .toList(),
+                    new InsertManyOptions().ordered(false));
+        }
+    }
+
+    private static Path directory(String name) {
+        return SizeBench.ROOT.resolve("ostraka").resolve(name);
+    }
+
+    private BsonInt32 tenantOf(long number) {
+        return new BsonInt32(number < ownEvents ? 0 : 1 + (int) (number % (TENANTS - 1)));
+    }
+
+    /** The first round also warms the servers up. */
+    static void tenant(long ownEvents, long count) throws IOException {
+        Check.that(ownEvents < count, "the collection is larger than the tenant");
+        try (UndoCases cluster = new UndoCases(ownEvents, count);
+                SteadyClients others =
+                        new SteadyClients(1, random -> cluster.update(random.nextLong(ownEvents, count)))) {
+            for (int round = 1; round <= ROUNDS; round++) {
+                BsonTimestamp time = cluster.damage(Filters.eq("tenant", 0));
+                var _ = others.takeLatencies();
+                double seconds = cluster.undo(time, "{tenant: 0}");
+                String during = others.takeLatencies();
+                SizeBench.pause((long) (seconds * 1_000));
+                SizeBench.print(
+                        "Round %d: undid %d events of %d in %.1f s; meanwhile %s; afterwards %s",
+                        round, ownEvents, count, seconds, during, others.takeLatencies());
+                cluster.check(Filters.eq("tenant", 0), ownEvents);
+            }
+        }
+    }
+
+    static void wholeCollection(long count) throws IOException {
+        try (UndoCases cluster = new UndoCases(0, count)) {
+            BsonTimestamp time = cluster.damage(Filters.empty());
+            SizeBench.print("Undid %d events in %.1f s, in a heap of 256 MB", count, cluster.undo(time, "{}"));
+            cluster.check(Filters.empty(), count);
+        }
+    }
+
+    private void update(long number) {
+        Check.that(
+                events.updateOne(Events.key(number).append("tenant", tenantOf(number)), Updates.inc("views", 1))
+                                .getModifiedCount()
+                        == 1,
+                "every event is updated");
+    }
+
+    /** Changes every document of a scope, and deletes a third. Returns a time before that. */
+    private BsonTimestamp damage(Bson scope) {
+        BsonTimestamp time = HistoryCase.now(router);
+        events.updateMany(scope, Updates.set("views", -1));
+        events.deleteMany(Filters.and(scope, Filters.lt("status", 200)));
+        return time;
+    }
+
+    private void check(Bson scope, long count) {
+        Check.that(
+                events.countDocuments(Filters.and(scope, Filters.eq("views", 0))) == count, "every event is restored");
+    }
+
+    /** Returns the seconds that the tool took, with its start. */
+    private double undo(BsonTimestamp time, String filter) throws IOException {
+        Path directory = directory("undo" + undos++);
+        List<String> command = new ArrayList<>(SizeBench.launcher("640m", "undo"));
+        command.addAll(List.of(
+                "--uri",
+                "mongodb://" + router.host,
+                "--ns",
+                "bench.events",
+                "--filter",
+                filter,
+                "--dir",
+                directory.toString(),
+                "--apply"));
+        command.addAll(List.of(
+                "--time", Integer.toUnsignedString(time.getTime()) + ":" + Integer.toUnsignedString(time.getInc())));
+        long start = System.nanoTime();
+        Process tool = new ProcessBuilder(command)
+                .redirectOutput(ProcessBuilder.Redirect.DISCARD)
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        Check.that(tool.onExit().join().exitValue() == 0, "the undo succeeds");
+        return SizeBench.secondsSince(start);
+    }
+
+    @Override
+    public void close() {
+        servers.forEach(Server::close);
+    }
+}

@@ -1,0 +1,179 @@
+package io.ostraka.undo.apply;
+
+import static io.ostraka.sync.client.Bsons.doc;
+import static io.ostraka.sync.client.Bsons.flag;
+import static io.ostraka.sync.client.Bsons.text;
+
+import com.mongodb.MongoException;
+import io.ostraka.sync.catalog.Catalog;
+import io.ostraka.sync.catalog.Definition;
+import io.ostraka.sync.catalog.Placement;
+import io.ostraka.sync.catalog.SchemaWriter;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Failures;
+import io.ostraka.sync.client.Output;
+import io.ostraka.undo.plan.CollectionPlan;
+import io.ostraka.undo.plan.Layout;
+import io.ostraka.undo.source.CollectionInfo;
+import io.ostraka.undo.source.Deployment;
+import io.ostraka.undo.source.UndoException;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Creates a collection as it was, with its placement and its indexes. Idempotent. */
+@NullMarked
+record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output) {
+    private Endpoint endpoint() {
+        return deployment.endpoint();
+    }
+
+    private SchemaWriter writer() {
+        return new SchemaWriter(endpoint(), deployment.workers()::checkRunning);
+    }
+
+    /** Creates and shards the collection, with its unique indexes. */
+    void create() {
+        List<BsonDocument> peers = shardedPeers();
+        Definition definition = definition(peers);
+        definition.missingZones(endpoint()).stream().findFirst().ifPresent(zone -> {
+            throw new UndoException(plan.namespace() + " used the zone '" + zone
+                    + "', which no shard has. Run sh.addShardToZone(), and repeat the command.");
+        });
+        writer().create(definition);
+        if (definition.placement().parent().isEmpty()) {
+            restoreRanges();
+            peers.forEach(this::attach);
+        }
+    }
+
+    /** Returns the other members of its colocation group that are sharded now as they were then. */
+    private List<BsonDocument> shardedPeers() {
+        return plan.schema().layout().group().stream()
+                .filter(member -> !text(member, "_id").equals(plan.namespace()))
+                .filter(member -> endpoint()
+                                .list(
+                                        "config.collections",
+                                        doc(
+                                                "_id",
+                                                text(member, "_id"),
+                                                "key",
+                                                member.getDocument("key"),
+                                                "unsplittable",
+                                                doc("$ne", true)))
+                                .size()
+                        == 1)
+                .toList();
+    }
+
+    private Definition definition(List<BsonDocument> peers) {
+        CollectionInfo collection = plan.collection();
+        Layout layout = plan.schema().layout();
+        BsonDocument placement = doc();
+        if (collection.isSharded() && endpoint().isSharded()) {
+            placement.putAll(Catalog.placement(collection.sharding(), layout.tags(), key -> key)
+                    .fields());
+            Optional.ofNullable(collection.sharding().get("keyDefaults"))
+                    .ifPresent(defaults -> placement.put("keyDefaults", defaults));
+            if (!peers.isEmpty() && !text(layout.group().getFirst(), "_id").equals(plan.namespace())) {
+                placement.putAll(colocation(text(peers.getFirst(), "_id")));
+            }
+        }
+        return new Definition(
+                plan.namespace(), collection.creationOptions(), plan.schema().indexes(), new Placement(placement));
+    }
+
+    private BsonDocument colocation(String leader) {
+        return doc(
+                "colocateWith",
+                leader,
+                "colocateFields",
+                plan.collection().sharding().getDocument("colocation").getNumber("fields"));
+    }
+
+    /** Makes a member that outlived its leader follow it again. */
+    private void attach(BsonDocument member) {
+        BsonDocument shard = doc(
+                "shardCollection",
+                text(member, "_id"),
+                "key",
+                member.getDocument("key"),
+                "unique",
+                flag(member, "unique"));
+        if (member.containsKey("defaultCollation")) {
+            shard.put("collation", doc("locale", "simple"));
+        }
+        Failures.rejection(() -> {
+                    endpoint().admin(Bsons.merge(shard, doc("colocateWith", false)));
+                    endpoint().admin(Bsons.merge(shard, colocation(plan.namespace())));
+                })
+                .ifPresent(reason -> output.warn(
+                        "Cannot colocate " + text(member, "_id") + " with " + plan.namespace() + " again: " + reason));
+    }
+
+    /** Puts each range on its former shard, where repeated {@code _id}s do not meet. The balancer covers for what is rejected. */
+    private void restoreRanges() {
+        boolean hashed = plan.collection().sharding().getDocument("key", doc()).values().stream()
+                .findFirst()
+                .filter(BsonValue::isString)
+                .isPresent();
+        List<BsonDocument> ranges = hashed || !endpoint().isSharded()
+                ? List.of()
+                : plan.schema().layout().ranges();
+        ranges.stream()
+                .skip(1)
+                .forEach(range -> attempt(doc("split", plan.namespace(), "middle", range.getDocument("min"))));
+        ranges.forEach(range -> attempt(
+                doc("moveRange", plan.namespace(), "min", range.getDocument("min"), "toShard", text(range, "shard"))));
+    }
+
+    private void attempt(BsonDocument command) {
+        deployment.workers().checkRunning();
+        var _ = Failures.rejection(() -> endpoint().admin(command));
+    }
+
+    /** Builds the indexes, and returns a line for each that the server rejected. */
+    List<String> buildIndexes() {
+        Definition definition =
+                new Definition(plan.namespace(), plan.collection().creationOptions(), List.of(), Placement.UNSHARDED);
+        List<String> failures = new ArrayList<>();
+        for (BsonDocument index : plan.schema().indexes()) {
+            build(index, () -> {
+                        writer().createIndexes(definition, List.of(index));
+                        if (flag(index, "prepareUnique")) {
+                            endpoint()
+                                    .write(
+                                            "collMod",
+                                            plan.namespace(),
+                                            doc("index", doc("name", text(index, "name"), "prepareUnique", true)));
+                        }
+                    })
+                    .ifPresent(failures::add);
+        }
+        for (BsonDocument index : plan.schema().searchIndexes()) {
+            build(
+                            index,
+                            () -> endpoint()
+                                    .write("createSearchIndexes", plan.namespace(), doc("indexes", List.of(index))))
+                    .ifPresent(failures::add);
+        }
+        return failures;
+    }
+
+    private Optional<String> build(BsonDocument index, Runnable request) {
+        try {
+            request.run();
+            return Optional.empty();
+        } catch (MongoException e) {
+            if (Failures.isTransient(e) || !Failures.concernsDocument(e.getCode())) {
+                throw e;
+            }
+            return Optional.of("Cannot create the index " + text(index, "name") + " of " + plan.namespace() + ": "
+                    + Failures.describe(e));
+        }
+    }
+}

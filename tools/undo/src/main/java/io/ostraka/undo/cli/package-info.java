@@ -1,0 +1,2 @@
+/** The command line of {@code ostraka undo}. */
+package io.ostraka.undo.cli;

@@ -1,0 +1,95 @@
+package io.ostraka.undo.run;
+
+import io.ostraka.backup.archive.Reporter;
+import io.ostraka.undo.apply.Applier;
+import io.ostraka.undo.file.Io;
+import io.ostraka.undo.plan.CollectionPlan;
+import io.ostraka.undo.plan.Plan;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs one undo: it plans, reports and, if asked, applies. A {@link Planner} writes every change, with the document that it
+ * replaces, to disk before the first is applied. See decision 96.
+ *
+ * @param program the start of a command that reaches the same deployment
+ * @param into the value of {@code --into}, or the empty string
+ */
+@NullMarked
+public record Undo(Context context, Planner planner, String program, String into) {
+    /** Reports what {@link #apply} would do. */
+    public void preview() {
+        if (context.workspace().unfinishedRun(into).isPresent()) {
+            print("An earlier run was interrupted. --apply resumes it, and this report shows what differs now.");
+        }
+        Plan plan = plan();
+        boolean empty = report(plan);
+        new SkippedList(plan).lines().forEach(this::print);
+        print(empty ? "There is nothing to write." : "Nothing was written. To write these changes, add --apply.");
+        print("The saved documents are in " + context.workspace().directory() + ". Delete it when you are done.");
+    }
+
+    /** Returns whether everything was restored. */
+    public boolean apply(boolean bypassValidation) {
+        Optional<Plan> unfinished = context.workspace().unfinishedRun(into);
+        unfinished.ifPresent(run -> print("Resuming " + run.directory()));
+        Plan plan = unfinished.orElseGet(this::plan);
+        if (unfinished.isEmpty()) {
+            if (report(plan)) {
+                SkippedList skipped = new SkippedList(plan);
+                skipped.lines().forEach(this::print);
+                print("There is nothing to write.");
+                return skipped.isEmpty();
+            }
+            plan = context.workspace().start(plan);
+        }
+        planner.beforeApplying();
+        if (into.isEmpty()) {
+            print("The documents that this replaces or deletes are saved. To put them back, run:");
+            print("  " + program + " --revert "
+                    + Reporter.quote(
+                            plan.directory().toAbsolutePath().normalize().toString()) + " --apply");
+        }
+        List<String> failedIndexes =
+                new Applier(context.deployment(), plan, bypassValidation, context.meter(), context.output()).run();
+        SkippedList skipped = new SkippedList(plan);
+        Workspace.finish(plan);
+        Stream.concat(failedIndexes.stream(), skipped.lines().stream()).forEach(this::print);
+        boolean complete = failedIndexes.isEmpty() && skipped.isEmpty();
+        print((complete ? "Done." : "Done, except for the above.") + " Delete "
+                + context.workspace().directory() + " when you no longer need its documents.");
+        return complete;
+    }
+
+    private Plan plan() {
+        Path directory = context.workspace().newPreview();
+        try {
+            return new Plan(directory, context.deployment().id(), into, planner.plan(directory)).write();
+        } catch (RuntimeException e) {
+            Io.delete(directory);
+            throw e;
+        }
+    }
+
+    /** Returns whether the plan is empty. */
+    private boolean report(Plan plan) {
+        boolean empty = true;
+        for (CollectionPlan collection : plan.collections()) {
+            Summary summary = new Summary(collection);
+            if (!summary.isEmpty()) {
+                summary.lines().forEach(this::print);
+                summary.checkCapacity(context.deployment());
+                empty = false;
+            }
+        }
+        return empty;
+    }
+
+    /** Clients choose names and values, which must not forge lines of output. */
+    private void print(String line) {
+        context.output().result(line.replaceAll("\\p{Cc}", "?"));
+    }
+}

@@ -1,0 +1,16 @@
+package io.ostraka.undo.source;
+
+import io.ostraka.core.bson.RawDocument;
+import java.util.List;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/** Reads the state of one time. */
+@NullMarked
+public interface StateReader {
+    /** Returns the collections and views in the scope. */
+    List<CollectionInfo> collections();
+
+    /** Opens the matching documents. The caller consumes them with {@code forEach}, and closes the stream. */
+    Stream<RawDocument> read(String namespace, RawDocument filter);
+}
