@@ -19,6 +19,7 @@
   <modules>
     <module>layers/core</module>
     <module>layers/query</module>
+    <module>layers/script</module>
     <module>layers/wire</module>
     <module>layers/command</module>
     <module>layers/security</module>
@@ -56,6 +57,7 @@
     <big-math.version>2.3.2</big-math.version>
     <icu.version>79.1</icu.version>
     <lucene.version>10.6.0</lucene.version>
+    <quickjs4j.version>0.1.0</quickjs4j.version>
     <s2.version>2.0.0</s2.version>
     <guava.version>33.7.2-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -98,6 +100,7 @@
       <dependency><groupId>org.junit</groupId><artifactId>junit-bom</artifactId><version>${junit.version}</version><type>pom</type><scope>import</scope></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId><version>${project.version}</version></dependency>
+      <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-script</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId><version>${project.version}</version></dependency>
       <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId><version>${project.version}</version></dependency>

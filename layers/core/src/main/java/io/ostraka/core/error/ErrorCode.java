@@ -98,6 +98,7 @@ public enum ErrorCode {
     FAILED_TO_SATISFY_READ_PREFERENCE(133, "FailedToSatisfyReadPreference", Kind.USER),
     READ_CONCERN_MAJORITY_NOT_AVAILABLE_YET(134, "ReadConcernMajorityNotAvailableYet", Kind.FAILOVER),
     CAPPED_POSITION_LOST(136, "CappedPositionLost", Kind.USER),
+    JS_INTERPRETER_FAILURE(139, "JSInterpreterFailure", Kind.USER),
     INVALID_SSL_CONFIGURATION(140, "InvalidSSLConfiguration", Kind.USER),
     CURSOR_IN_USE(143, "CursorInUse", Kind.USER),
     EXCEEDED_MEMORY_LIMIT(146, "ExceededMemoryLimit", Kind.USER),

@@ -68,7 +68,9 @@ public enum DataFormat {
     /** A time series can have a client's index on {@code _id}. Earlier releases would take it for the internal one. */
     SECONDARY_ID_INDEXES(8),
     /** Earlier releases created databases that differ only in case, and programs may drop and recreate them. */
-    DISTINCT_DATABASE_NAMES(8);
+    DISTINCT_DATABASE_NAMES(8),
+    /** Earlier releases can run neither a view with a script nor a shard's part of a query with one. */
+    SCRIPTS(8);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

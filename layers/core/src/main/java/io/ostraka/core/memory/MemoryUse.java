@@ -25,6 +25,8 @@ public enum MemoryUse {
     PAST_CATALOGS("pastCatalogs", "an earlier catalog"),
     /** Sorts, groups and other query operators, and the expansion of variables, views, plans and index keys. */
     OPERATORS("operators", "its operators, query plan or index keys"),
+    /** The memory of the JavaScript interpreter. */
+    SCRIPTS("scripts", "a script"),
     RETAINED("cursorsAndTransactions", "an open cursor or transaction");
 
     private final String label;

@@ -1,0 +1,107 @@
+package io.ostraka.core.script;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.operation.Operation;
+import java.util.function.Function;
+import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Gives each request of a process its own sandbox, which is bound to the request's thread and opened on first use. A cursor therefore
+ * holds no sandbox between its batches. Thread-safe.
+ */
+@NullMarked
+public final class Scripts {
+    /** The scripts of a process that was started with {@code --noscripting}. */
+    public static final Scripts DISABLED = new Scripts(null, _ -> DataFormat.LATEST);
+
+    private static final ScopedValue<Access> CURRENT = ScopedValue.newInstance();
+
+    /** Returns the sandbox, or throws the reason why an operator may not use it. */
+    private interface Access {
+        Sandbox sandbox(String operator);
+    }
+
+    private final @Nullable Function<Operation, Sandbox> sandboxes;
+    private final ToIntFunction<Operation> dataFormat;
+
+    private Scripts(@Nullable Function<Operation, Sandbox> sandboxes, ToIntFunction<Operation> dataFormat) {
+        this.sandboxes = sandboxes;
+        this.dataFormat = dataFormat;
+    }
+
+    /** Enables scripts as soon as the deployment's data format allows them. Creating a sandbox must be cheap. */
+    public static Scripts enabled(Function<Operation, Sandbox> sandboxes, ToIntFunction<Operation> dataFormat) {
+        return new Scripts(sandboxes, dataFormat);
+    }
+
+    /** Runs one attempt of a request. */
+    public <T> T run(Operation operation, Supplier<T> work) {
+        return ScopedValue.where(CURRENT, new Request(operation)).call(work::get);
+    }
+
+    /** Runs work that fails if it parses or runs a script. {@code place} completes "cannot be used inside". */
+    public static <T> T forbid(String place, Supplier<T> work) {
+        return forbid(place, ErrorCode.QUERY_FEATURE_NOT_ALLOWED.number(), work);
+    }
+
+    /** Like {@link #forbid(String, Supplier)}, where MongoDB has another error code. */
+    public static <T> T forbid(String place, int code, Supplier<T> work) {
+        Access forbidden = operator -> {
+            throw ErrorCode.location(code, "%s cannot be used inside %s.", operator, place);
+        };
+        return ScopedValue.where(CURRENT, forbidden).call(work::get);
+    }
+
+    /** Rejects an operator if the running request may not use scripts. Tools and background work may parse it. */
+    public static void checkEnabled(String operator) {
+        if (CURRENT.isBound()) {
+            var _ = CURRENT.get().sandbox(operator);
+        }
+    }
+
+    /** Returns the sandbox of the running request. */
+    public static Sandbox sandbox() {
+        if (!CURRENT.isBound()) {
+            throw ErrorCode.QUERY_FEATURE_NOT_ALLOWED.because("JavaScript is not allowed in this context");
+        }
+        return CURRENT.get().sandbox("A script");
+    }
+
+    private final class Request implements Access {
+        private final Operation operation;
+        private @Nullable Sandbox sandbox;
+
+        Request(Operation operation) {
+            this.operation = operation;
+        }
+
+        @Override
+        public Sandbox sandbox(String operator) {
+            if (sandbox != null) {
+                return sandbox;
+            }
+            if (sandboxes == null) {
+                throw unavailable(operator, "--noscripting or security.javascriptEnabled has disabled.");
+            }
+            if (!DataFormat.SCRIPTS.isAllowedIn(dataFormat.applyAsInt(operation))) {
+                throw unavailable(
+                        operator, "needs data format 8. Finish the upgrade with setFeatureCompatibilityVersion.");
+            }
+            sandbox = sandboxes.apply(operation);
+            return sandbox;
+        }
+
+        private static CommandException unavailable(String operator, String reason) {
+            return ErrorCode.location(
+                    operator.equals("$where") ? ErrorCode.BAD_VALUE.number() : 31264,
+                    "%s uses server-side JavaScript, which %s",
+                    operator,
+                    reason);
+        }
+    }
+}

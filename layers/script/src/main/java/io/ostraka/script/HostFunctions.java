@@ -1,0 +1,86 @@
+package io.ostraka.script;
+
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static java.nio.charset.StandardCharsets.UTF_8;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.time.Ids;
+import java.math.BigDecimal;
+import java.math.MathContext;
+import java.security.MessageDigest;
+import java.security.NoSuchAlgorithmException;
+import java.util.Base64;
+import java.util.HexFormat;
+import java.util.Map;
+import org.bson.BsonArray;
+import org.bson.BsonValue;
+import org.bson.types.Decimal128;
+import org.jspecify.annotations.NullMarked;
+
+/** The parts of the global functions that Java computes. Each maps a string to a string, and none has an effect. */
+@NullMarked
+final class HostFunctions {
+    private static final int MAX_DECIMAL_LENGTH = 10_000;
+
+    private final Ids ids;
+    private final String version;
+
+    HostFunctions(Ids ids, String version) {
+        this.ids = ids;
+        this.version = version;
+    }
+
+    String call(String name, String argument, Map<Integer, RawDocument> originals) {
+        return switch (name) {
+            case "random" -> Double.toString(ids.fraction());
+            case "objectId" -> ids.objectId().toHexString();
+            case "uuid" -> ids.uuid().toString();
+            case "version" -> version;
+            case "md5" -> md5(argument);
+            case "toHex" -> HexFormat.of().formatHex(Base64.getDecoder().decode(argument));
+            case "toBase64" -> Base64.getEncoder().encodeToString(HexFormat.of().parseHex(argument));
+            case "decimal" -> decimal(argument);
+            case "size" ->
+                Integer.toString(
+                        RawDocument.of(ResultReader.read(argument, originals).asDocument())
+                                .size());
+            case "compare" -> {
+                BsonArray pair = ResultReader.read(argument, originals).asArray();
+                yield Integer.toString(Integer.signum(ValueOrder.ORDER.compare(pair.get(0), pair.get(1))));
+            }
+            case "equal" -> {
+                BsonArray pair = ResultReader.read(argument, originals).asArray();
+                yield Boolean.toString(encoded(pair.get(0)).equals(encoded(pair.get(1))));
+            }
+            default -> throw new IllegalArgumentException("Unknown host function " + name);
+        };
+    }
+
+    private static RawDocument encoded(BsonValue document) {
+        return RawDocument.of(document.asDocument());
+    }
+
+    private static String md5(String text) {
+        try {
+            return HexFormat.of().formatHex(MessageDigest.getInstance("MD5").digest(text.getBytes(UTF_8)));
+        } catch (NoSuchAlgorithmException e) {
+            throw new IllegalStateException(e);
+        }
+    }
+
+    private static String decimal(String text) {
+        if (text.length() > MAX_DECIMAL_LENGTH) {
+            throw BAD_VALUE.because("NumberDecimal takes at most %d characters", MAX_DECIMAL_LENGTH);
+        }
+        try {
+            boolean mayNeedRounding = text.length() > MathContext.DECIMAL128.getPrecision();
+            return (mayNeedRounding
+                            ? new Decimal128(new BigDecimal(text, MathContext.DECIMAL128))
+                            : Decimal128.parse(text))
+                    .toString();
+        } catch (NumberFormatException | ArithmeticException _) {
+            throw BAD_VALUE.because("Input is not a valid Decimal128 value: %s", text);
+        }
+    }
+}

@@ -1,0 +1,78 @@
+package io.ostraka.script;
+
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt32;
+import org.bson.BsonJavaScript;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.BsonType;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/** Gives a document that a script has returned the field order and the BSON types with which it was passed in. */
+@NullMarked
+final class OriginalTypes {
+    /** The range of a JavaScript date. */
+    private static final long MAX_DATE_MILLIS = 8_640_000_000_000_000L;
+
+    private OriginalTypes() {}
+
+    /** Takes ownership of {@code returned}. */
+    static BsonDocument restore(BsonDocument returned, RawDocument original) {
+        BsonDocument restored = new BsonDocument();
+        for (RawCursor field = original.cursor(); field.next(); ) {
+            BsonValue value = returned.remove(field.name());
+            if (value != null) {
+                restored.put(field.name(), restoreField(value, field));
+            }
+        }
+        restored.putAll(returned);
+        return restored;
+    }
+
+    private static BsonValue restoreField(BsonValue value, RawCursor original) {
+        // As in MongoDB, a field stays an int while the script assigns it whole numbers.
+        if (original.type() == BsonType.INT32
+                && value instanceof BsonDouble number
+                && number.equals(new BsonDouble(number.intValue()))) {
+            return new BsonInt32(number.intValue());
+        }
+        return !original.isDocument() && isUnchanged(value, original) ? original.value() : value;
+    }
+
+    private static boolean isUnchanged(BsonValue value, RawCursor original) {
+        if (!original.isArray() || !value.isArray()) {
+            return value.equals(asReturned(original.value()));
+        }
+        RawCursor element = original.document().cursor();
+        for (BsonValue each : value.asArray()) {
+            if (!element.next() || !isUnchanged(each, element)) {
+                return false;
+            }
+        }
+        return !element.next();
+    }
+
+    /** Returns what becomes of a value that a script returns as it got it. */
+    private static BsonValue asReturned(BsonValue value) {
+        return switch (value.getBsonType()) {
+            case INT32 -> new BsonDouble(value.asInt32().getValue());
+            case SYMBOL -> new BsonString(value.asSymbol().getSymbol());
+            case DATE_TIME -> isJavaScriptDate(value.asDateTime().getValue()) ? value : new BsonDateTime(0);
+            case JAVASCRIPT_WITH_SCOPE ->
+                new BsonJavaScript(value.asJavaScriptWithScope().getCode());
+            case DB_POINTER ->
+                new BsonDocument("ns", new BsonString(value.asDBPointer().getNamespace()))
+                        .append("id", new BsonObjectId(value.asDBPointer().getId()));
+            default -> value;
+        };
+    }
+
+    private static boolean isJavaScriptDate(long millis) {
+        return millis >= -MAX_DATE_MILLIS && millis <= MAX_DATE_MILLIS;
+    }
+}

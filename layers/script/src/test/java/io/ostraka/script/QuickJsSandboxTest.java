@@ -1,0 +1,225 @@
+package io.ostraka.script;
+
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
+import static io.ostraka.core.error.ErrorCode.JS_INTERPRETER_FAILURE;
+import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.memory.Ceiling;
+import io.ostraka.core.memory.MemoryAccount;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.script.Sandbox;
+import io.ostraka.core.script.Script;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
+
+/** Tests the containment of scripts. The spec files in {@code script} have their results. */
+class QuickJsSandboxTest {
+    private final Ids ids = new Ids(Clock.SYSTEM, new SplittableRandom(1));
+    private final MemoryPool pool = new MemoryPool(32 << 20);
+    private final MemoryAccount account = new MemoryAccount(pool, Ceiling.CLIENT);
+    private final Operation operation = operation(Deadline.never(Clock.SYSTEM));
+    private final Sandbox sandbox = sandbox(operation);
+
+    @AfterEach
+    void close() {
+        account.close();
+    }
+
+    private Operation operation(Deadline deadline) {
+        return account.call(() -> Operation.ofProcess("find", "test", deadline));
+    }
+
+    private Sandbox sandbox(Operation owner) {
+        return new QuickJsSandbox(owner, ids, "8.0.0");
+    }
+
+    private static BsonValue run(Sandbox sandbox, String source) {
+        return sandbox.call(new Script(source), List.of());
+    }
+
+    private static CommandException failure(Sandbox sandbox, String source) {
+        return catchThrowableOfType(CommandException.class, () -> run(sandbox, source));
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "while (true) {}",
+                "while (true) { try { while (true) {} } catch (e) {} finally { continue; } }",
+                "/(a+)+$/.test('a'.repeat(60) + 'b')",
+                "Array.prototype.indexOf.call({length: 2 ** 53 - 1}, 1)",
+                "while (true) 7n ** 300000n",
+                "sleep(1e9)",
+                "({get a() { while (true) {} }})",
+                "throw Object.assign(new Error(), {toString() { while (true) {} }})",
+                "function() { while (true) {} }()"
+            })
+    void theDeadlineEndsAnyScript(String source) {
+        var _ = run(sandbox, "1");
+
+        Sandbox hurried = sandbox(operation(Deadline.in(Clock.SYSTEM, 30)));
+
+        assertThat(failure(hurried, source).code()).isEqualTo(MAX_TIME_MS_EXPIRED);
+        assertThat(Thread.currentThread().isInterrupted()).isFalse();
+    }
+
+    @Test
+    void aKillEndsAScript() {
+        operation.kill(INTERRUPTED.because("killed"));
+
+        assertThat(failure(sandbox, "while (true) {}").code()).isEqualTo(INTERRUPTED);
+    }
+
+    @Test
+    void aCallWithoutADeadlineEndsAfterAMinute() {
+        Clock racing = new Clock() {
+            private long nanos;
+
+            @Override
+            public long wallMillis() {
+                return 0;
+            }
+
+            @Override
+            public long nanos() {
+                nanos += 100_000_000;
+                return nanos;
+            }
+
+            @Override
+            public void pause(long duration) {}
+
+            @Override
+            public boolean await(CompletableFuture<?> future, long timeout) {
+                return future.isDone();
+            }
+        };
+
+        assertThat(failure(sandbox(operation(Deadline.never(racing))), "while (true) {}"))
+                .hasMessageContaining("60 seconds");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "(function f() { return f() + 1; })()",
+                "(function f() { try { f(); } catch (e) { f(); } })()",
+                "JSON.parse('['.repeat(200000))",
+                "eval('('.repeat(200000))"
+            })
+    void endlessRecursionFailsAndTheNextScriptRuns(String source) {
+        assertThat(failure(sandbox, source))
+                .hasMessageContaining("too much recursion")
+                .returns(JS_INTERPRETER_FAILURE, CommandException::code);
+        assertThat(run(sandbox, "(function f(n) { return n && f(n - 1) + 1; })(100)"))
+                .isEqualTo(new BsonDouble(100));
+    }
+
+    @Test
+    void memoryIsChargedAndLimitedAndTheLimitCannotBeCaught() {
+        var _ = run(sandbox, "globalThis.kept = new ArrayBuffer(4 << 20); 1");
+        assertThat(pool.reserved(MemoryUse.SCRIPTS)).isGreaterThan(5 << 20);
+
+        assertThat(failure(sandbox, "var a = []; while (true) try { a.push(new ArrayBuffer(1 << 20)); } catch (e) {}"))
+                .hasMessageContaining("Out of memory", "8 MB");
+        account.close();
+        assertThat(pool.reserved(MemoryUse.SCRIPTS)).isZero();
+    }
+
+    @Test
+    void callsDoNotLeak() {
+        Script script = new Script("this.text.length > 0");
+        RawDocument document = RawDocument.of(new BsonDocument("text", new BsonString("x".repeat(1_000))));
+        assertThat(sandbox.test(script, document)).isTrue();
+        long before = account.held(MemoryUse.SCRIPTS);
+
+        for (int i = 0; i < 1_000; i++) {
+            assertThat(sandbox.test(script, document)).isTrue();
+        }
+
+        assertThat(account.held(MemoryUse.SCRIPTS)).isEqualTo(before);
+    }
+
+    @Test
+    void globalsLastForOneScriptOfOneRequest() {
+        String counter = "Object.prototype.leak = 1; globalThis.calls = (globalThis.calls ?? 0) + 1";
+        var _ = run(sandbox, counter);
+
+        assertThat(run(sandbox, counter)).isEqualTo(new BsonDouble(2));
+        assertThat(run(sandbox(operation), counter)).isEqualTo(new BsonDouble(1));
+        assertThat(run(sandbox, "[typeof calls, typeof {}.leak]"))
+                .isEqualTo(BsonArray.parse("['undefined', 'undefined']"));
+        assertThat(run(sandbox(operation), "Math.random()")).isNotEqualTo(run(sandbox(operation), "Math.random()"));
+    }
+
+    @Test
+    void aRequestCanHaveMoreScriptsThanFitIntoMemoryAtOnce() {
+        for (int i = 0; i < 20; i++) {
+            assertThat(run(sandbox, Integer.toString(i % 10))).isEqualTo(new BsonDouble(i % 10));
+        }
+    }
+
+    @Test
+    void scriptsSeeOnlyTheLanguageAndMongoDbsFunctions() {
+        BsonValue names = run(
+                sandbox, "Object.getOwnPropertyNames(globalThis).filter(n => /^[a-z]|Jav/.test(n)).sort().join(' ')");
+
+        assertThat(names.asString().getValue())
+                .isEqualTo("assert bsonBinaryEqual bsonWoCompare decodeURI decodeURIComponent doassert encodeURI"
+                        + " encodeURIComponent escape eval gc globalThis hex_md5 isFinite isNaN isNumber isObject isString"
+                        + " parseFloat parseInt print printjson printjsononeline sleep tojson tojsonObject tojsononeline"
+                        + " undefined unescape version");
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "WeakMap.prototype.has = () => true; WeakMap.prototype.get = () => 10107; throw new Error('a')",
+                "Array.prototype.join = () => 'x'; [1]",
+                "Array.prototype.join = () => 's99;a'; [1]",
+                "String.prototype.slice = null; throw 1"
+            })
+    void tamperingWithTheRuntimeOnlyFailsTheScript(String source) {
+        assertThat(failure(sandbox, source).code()).isEqualTo(JS_INTERPRETER_FAILURE);
+    }
+
+    @Test
+    void onlyNamedFieldsAreConverted() {
+        assertThat(FieldsUsed.of("this.a.b > obj . c && (this.$d / 2) && objects.length"))
+                .contains(Set.of("a", "c", "$d"));
+        assertThat(List.of(
+                        "this['a']",
+                        "f(this)",
+                        "this?.a",
+                        "this.hasOwnProperty('a')",
+                        "this.hasOwnProperty /* */ ('a')",
+                        "(this.hasOwnProperty)('a')",
+                        "this.aé",
+                        "eval('th' + 'is.a')",
+                        "globalThis['ob' + 'j'].a",
+                        "with (this) a"))
+                .map(FieldsUsed::of)
+                .containsOnly(Optional.empty());
+    }
+}
