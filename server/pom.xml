@@ -11,6 +11,7 @@
   </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-script</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-search</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId></dependency>

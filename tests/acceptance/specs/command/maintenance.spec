@@ -21,15 +21,3 @@ then { capped: [], collections: { things: "ed7b6ebe0b0c314f158f050bd8af4226" }, 
 differs Options that cannot take effect
 when { dbHash: 1, collections: 1 }
 fails BadValue
-differs Server-side JavaScript
-when { mapReduce: "things", map: "x", reduce: "y", out: { inline: 1 } }
-fails CommandNotFound
-differs Server-side JavaScript
-when { find: "things", filter: { $where: "this.a == 1" } }
-fails BadValue
-differs Server-side JavaScript
-when { aggregate: "things", pipeline: [{ $project: { x: { $function: { body: "x", args: [], lang: "js" } } } }], cursor: {} }
-fails InvalidPipelineOperator
-differs Server-side JavaScript
-when { aggregate: "things", pipeline: [{ $group: { _id: null, x: { $accumulator: {} } } }], cursor: {} }
-fails Location15952

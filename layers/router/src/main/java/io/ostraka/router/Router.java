@@ -25,6 +25,7 @@ import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
@@ -38,6 +39,7 @@ import io.ostraka.router.cluster.ClusterCommands;
 import io.ostraka.router.cluster.ClusterConcerns;
 import io.ostraka.router.command.AnalyzerOnCluster;
 import io.ostraka.router.command.DataCommands;
+import io.ostraka.router.command.FixedVariables;
 import io.ostraka.router.command.RoutedStatement;
 import io.ostraka.router.command.SessionKills;
 import io.ostraka.router.command.TransactionsOnCluster;
@@ -69,7 +71,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToIntFunction;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -89,6 +93,7 @@ public final class Router implements AutoCloseable {
      * @param key the cluster's key
      * @param sessionTimeout how long a session may be left unused
      * @param spill where what queries do not hold in memory goes; who made it closes it
+     * @param scripts creates the router's scripts, given the source of the cluster's data format
      * @param testCommands whether there are commands for tests of drivers
      * @param parameters shown by {@code getParameter} beside those every process has
      */
@@ -110,7 +115,8 @@ public final class Router implements AutoCloseable {
             SlowOperations slow,
             ServerLimits serverLimits,
             ClientLimits clientLimits,
-            SpillSpace spill) {}
+            SpillSpace spill,
+            Function<ToIntFunction<Operation>, Scripts> scripts) {}
 
     private static final Role ROLE = new Role() {
         @Override
@@ -206,7 +212,9 @@ public final class Router implements AutoCloseable {
                 CommandTable.of(RoutedStatement.wrap(
                                 services.gather().transactions(),
                                 SnapshotReads.wrap(
-                                        WriteConcernGate.wrap(commands, new ShardWriteConcern(services)),
+                                        WriteConcernGate.wrap(
+                                                FixedVariables.wrap(commands, services),
+                                                new ShardWriteConcern(services)),
                                         this::snapshotTime)))
                         .elsewhere(OF_MEMBERS),
                 access,
@@ -218,6 +226,7 @@ public final class Router implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(settings);
+        dispatcher.runScriptsWith(parts.scripts().apply(services.shards()::dataFormat));
         parts.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.timeWith(monitor.traffic());

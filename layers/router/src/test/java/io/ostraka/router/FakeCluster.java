@@ -26,6 +26,7 @@ import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
@@ -120,7 +121,8 @@ final class FakeCluster implements AutoCloseable {
                 new SlowOperations(10_000, () -> 0),
                 ServerLimits.DEFAULT,
                 ClientLimits.DEFAULT,
-                SpillSpace.NONE));
+                SpillSpace.NONE,
+                _ -> Scripts.DISABLED));
     }
 
     static CursorRegistry registry() {

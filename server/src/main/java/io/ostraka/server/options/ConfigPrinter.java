@@ -41,6 +41,7 @@ final class ConfigPrinter {
             case "configsvr", "shardsvr" -> put(root, "sharding.clusterRole", option.flag());
             case "auth" -> put(root, "security.authorization", "enabled");
             case "noauth" -> put(root, "security.authorization", "disabled");
+            case "noscripting" -> put(root, option.key(), false);
             case "tlsOnNormalPorts", "sslOnNormalPorts" -> put(root, "net.tls.mode", "requireTLS");
             case "setParameter" -> {
                 String[] assignment = value.split("=", 2);

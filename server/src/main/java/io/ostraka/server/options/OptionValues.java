@@ -45,6 +45,12 @@ final class OptionValues {
         given.setSource(option, source);
     }
 
+    /** Returns the opposite of a boolean, for a key that means the opposite of its flag. Other values stay invalid. */
+    static String negate(String value) {
+        String lower = value.toLowerCase(Locale.ROOT);
+        return TRUE.contains(lower) ? "false" : FALSE.contains(lower) ? "true" : value;
+    }
+
     private static String verbosity(String value) {
         if (value.matches("v+")) {
             return Integer.toString(value.length());

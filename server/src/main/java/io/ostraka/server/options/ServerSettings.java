@@ -2,8 +2,8 @@ package io.ostraka.server.options;
 
 import io.ostraka.command.dispatch.SlowSettings;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.node.expiry.OplogTruncator;
-import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.storage.BlockCompressor;
 import io.ostraka.wire.transport.HostAddresses;
@@ -172,6 +172,9 @@ public record ServerSettings(
     private static List<String> parameters(Given given) {
         List<String> parameters = new ArrayList<>(given.values("setParameter"));
         localThreshold(given).ifPresent(millis -> parameters.addFirst("localPingThresholdMs=" + millis));
+        if (given.has("noscripting")) {
+            parameters.add("javascriptEnabled=false");
+        }
         return parameters;
     }
 
@@ -238,7 +241,7 @@ public record ServerSettings(
     private static RawDocument filter(String text) {
         try {
             RawDocument filter = RawDocument.of(BsonDocument.parse(text));
-            Filter unused = FilterParser.parse(filter);
+            var _ = Scripts.forbid("a profiler filter", () -> FilterParser.parse(filter));
             return filter;
         } catch (RuntimeException wrong) {
             // The JSON parser reports bad input with several unrelated exception types.
@@ -327,6 +330,8 @@ public record ServerSettings(
                         shown,
                         "security.authorization",
                         new BsonString(given.has(flag) == flag.equals("auth") ? "enabled" : "disabled"));
+            } else if (flag.equals("noscripting")) {
+                put(shown, path, BsonBoolean.valueOf(!given.has(flag)));
             } else if (option.isSecret()) {
                 put(shown, path, new BsonString(SecurityOptions.REDACTED));
             } else if (option.takes() == Option.Takes.VALUES) {

@@ -160,6 +160,7 @@ final class SettingsFile {
                                         "disabled"),
                         key,
                         "true");
+            case "security.javascriptEnabled" -> addAs(key, key, OptionValues.negate(value));
             case "systemLog.destination" -> {
                 if (choice(key, value, "file", "syslog").equals("syslog")) {
                     addAs(key + ".syslog", key, "true");

@@ -1,9 +1,13 @@
 package io.ostraka.server.process;
 
 import io.ostraka.command.admin.Parameters;
+import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.SlowSettings;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.script.QuickJsSandbox;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.common.ProcessHooks;
@@ -13,6 +17,7 @@ import io.ostraka.wire.transport.HostAddresses;
 import io.ostraka.wire.transport.Network;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.ToIntFunction;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 
@@ -139,6 +144,13 @@ public record ProcessSettings(
     List<Parameters.Parameter> serverParameters() {
         return Stream.concat(parameters.fixed().stream(), TransportParameters.of(security.tls(), key).stream())
                 .toList();
+    }
+
+    Scripts scripts(ToIntFunction<Operation> dataFormat) {
+        return parameters.javascriptEnabled()
+                ? Scripts.enabled(
+                        operation -> new QuickJsSandbox(operation, ids, ProcessInfo.COMPATIBLE_VERSION), dataFormat)
+                : Scripts.DISABLED;
     }
 
     /** How others reach this process when it listens on a port. */

@@ -44,7 +44,8 @@ public final class RouterProcess implements AutoCloseable {
                             Foundation.slow(settings),
                             settings.limits().server(),
                             settings.limits().client(),
-                            spill),
+                            spill,
+                            settings::scripts),
                     (dispatcher, remedies) -> List.of(new ShardKeyReportCommand(dispatcher, remedies)));
         } catch (RuntimeException e) {
             ports.close();

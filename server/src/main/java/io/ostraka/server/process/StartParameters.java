@@ -81,6 +81,11 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
         return flag("strictStandalone", others.getOrDefault("strictStandalone", "0"));
     }
 
+    /** Whether scripts may run. {@code --noscripting} sets this parameter. */
+    public boolean javascriptEnabled() {
+        return flag("javascriptEnabled", others.getOrDefault("javascriptEnabled", "1"));
+    }
+
     private static boolean flag(String name, String text) {
         return switch (text.toLowerCase(Locale.ROOT)) {
             case "1", "true" -> true;
@@ -92,6 +97,7 @@ public record StartParameters(Duration sessionTimeout, boolean testCommands, Map
     /** As {@code getParameter} shows them. */
     List<Parameters.Parameter> fixed() {
         return List.of(
+                Parameters.Parameter.atStartup("javascriptEnabled", javascriptEnabled()),
                 Parameters.Parameter.fixed("enableTestCommands", BsonBoolean.valueOf(testCommands)),
                 Parameters.Parameter.fixed(
                         "localLogicalSessionTimeoutMinutes", new BsonInt32((int) sessionTimeout.toMinutes())));

@@ -3,6 +3,7 @@ package io.ostraka.server.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.server.process.StartParameters;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -27,6 +28,19 @@ class ConfigPrinterTest {
     private String file(String text) throws IOException {
         return Files.writeString(directory.resolve("mongod.conf"), text, StandardCharsets.UTF_8)
                 .toString();
+    }
+
+    @Test
+    void theKeyForScriptsMeansTheOppositeOfItsFlag() throws IOException {
+        for (String value : List.of("true", "false")) {
+            String path = file("security:\n  javascriptEnabled: " + value + "\n");
+            ServerSettings settings = ServerSettings.parse("mongod", List.of("-f", path))
+                    .settings()
+                    .orElseThrow();
+            assertThat(StartParameters.of(settings.parameters()).javascriptEnabled())
+                    .hasToString(value);
+        }
+        assertThat(print("mongod", "--noscripting")).contains("javascriptEnabled: false");
     }
 
     @Test

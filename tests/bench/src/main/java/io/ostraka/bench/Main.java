@@ -37,6 +37,7 @@ public final class Main {
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
             ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
             ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
+                   ostraka bench scripts DIR [SHAPE [ORDERS]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
@@ -87,7 +88,7 @@ public final class Main {
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
-            case "compare", "concurrent", "contention", "rebalance", "generated", "standard" ->
+            case "compare", "concurrent", "contention", "rebalance", "generated", "standard", "scripts" ->
                 CompareCommand.run(what, Arrays.asList(rest));
             case "backup-s3" -> BackupBench.runS3(Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));

@@ -49,6 +49,12 @@ class ApplicationsTest {
     }
 
     @Test
+    void mongoEngineRunsScripts() throws Exception {
+        String python = python("requirements.txt");
+        assertThat(run(python, "mongoengine_scenario.py", uri("mongoengine"))).contains("scenario passed");
+    }
+
+    @Test
     void langChainAndLlamaIndexRetrieve() throws Exception {
         String python = python("retrieval-requirements.txt");
         assertThat(run(python, "retrieval_scenario.py", uri("retrieval"))).contains("scenario passed");

@@ -11,6 +11,7 @@ import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.script.Scripts;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.OptionalLong;
@@ -107,7 +108,8 @@ final class ProfileCommand extends DeclaredCommand<ProfileCommand.Request> {
                 ? before.filter()
                 : request.filter
                         .filter(source -> !source.isEmpty())
-                        .map(source -> new ProfileSettings.Chosen(source, filters.apply(source)));
+                        .map(source -> new ProfileSettings.Chosen(
+                                source, Scripts.forbid("a profiler filter", () -> filters.apply(source))));
         request.slowms.ifPresent(millis -> slow.thresholdMillis(Math.clamp(millis, -1, 1 << 30)));
         request.sampleRate.ifPresent(slow::sampleRate);
         slow.profile(request.database, new ProfileSettings(request.level < 0 ? before.level() : request.level, filter));

@@ -77,7 +77,7 @@ final class ServerInfoCommands {
                 .append("gitVersion", new BsonString(process.git()))
                 .append("modules", new BsonArray())
                 .append("allocator", new BsonString("system"))
-                .append("javascriptEngine", new BsonString("none"))
+                .append("javascriptEngine", new BsonString("quickjs"))
                 .append("sysInfo", new BsonString("deprecated"))
                 .append("versionArray", version)
                 .append("openssl", text("running", "disabled"))

@@ -22,8 +22,6 @@ public final class CommandTable {
 
     /** Unsupported commands, with the reason or an alternative. */
     private static final Map<String, String> NEVER = never(Map.of(
-            "Server-side JavaScript is not supported; use an aggregation pipeline",
-            "mapReduce mapreduce",
             "Use the aggregation stage $listSearchIndexes",
             "listSearchIndexes",
             "Audit filters are not supported",

@@ -23,6 +23,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.auth.ClusterTimeSigner;
@@ -80,6 +81,7 @@ public final class Dispatcher {
     private final DefaultConcerns concerns;
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
+    private volatile Scripts scripts = Scripts.DISABLED;
     private volatile CommandObserver observer = CommandObserver.NONE;
     private volatile LongConsumer latencies = _ -> {};
     private volatile CommandObserver.Timer timer = (_, _, _, _) -> {};
@@ -127,6 +129,10 @@ public final class Dispatcher {
     /** Sets the query settings and write blocking that apply to clients. */
     public void obey(QueryRules queries) {
         rules = queries;
+    }
+
+    public void runScriptsWith(Scripts enabled) {
+        scripts = enabled;
     }
 
     public void observeWith(CommandObserver commands) {
@@ -531,9 +537,9 @@ public final class Dispatcher {
         }
     }
 
-    private static <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
+    private <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
         boolean endsTransaction = command.is(CommandTrait.ENDS_TRANSACTION);
-        Supplier<RawDocument> run = () -> command.run(request, operation);
+        Supplier<RawDocument> run = () -> scripts.run(waiter, () -> command.run(request, operation));
         try {
             return waiter.repeatIfRefused(
                     () -> operation.isRepeatable() || (endsTransaction && !operation.hasProposed()),

@@ -193,7 +193,7 @@ public final class Fields {
 
     /** Returns the fields of a rewritten request. */
     @SuppressWarnings("ReferenceEquality") // Comparing the bytes would slow every request.
-    Fields withBody(RawDocument other) {
+    public Fields withBody(RawDocument other) {
         return other == body ? this : new Fields(command, database, other, sequences);
     }
 

@@ -44,8 +44,7 @@ public final class WriteBlock {
     /** Throws UserWritesBlocked. The operation must be registered, so that a write is either rejected or listed. */
     static void check(QueryRules rules, Command<?> command, Operation operation) {
         if (operation.client().ofCluster()) {
-            if (command.needs().kind() == CommandRequirements.Kind.WRITE
-                    || (command.name().equals("aggregate") && endsByWriting(operation.request()))) {
+            if (command.needs().kind() == CommandRequirements.Kind.WRITE || endsByWriting(operation.request())) {
                 RawCursor envelope = operation.request().find("$ostraka");
                 if (envelope != null
                         && envelope.document().get(ClusterProtocol.ADMITTED_AT) instanceof BsonTimestamp time) {
@@ -64,7 +63,7 @@ public final class WriteBlock {
                 rules.awaitWriteBlockState(operation);
             }
             check(rules, operation.database(), operation.client());
-        } else if (command.name().equals("aggregate") && endsByWriting(operation.request())) {
+        } else if (endsByWriting(operation.request())) {
             rules.awaitWriteBlockState(operation);
             // A pipeline on a system database can write to a user database.
             rules.checkWrite(ANY_USER_DATABASE);
@@ -103,8 +102,11 @@ public final class WriteBlock {
                 && client.permit().mayBypassWriteBlock();
     }
 
-    /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}. */
+    /** Whether the request is an aggregate that ends in {@code $out} or {@code $merge}, or a mapReduce into a collection. */
     private static boolean endsByWriting(RawDocument request) {
+        if ("mapReduce".equalsIgnoreCase(request.firstName())) {
+            return WriteConcernGate.outputStage(request).isPresent();
+        }
         return "aggregate".equals(request.firstName())
                 && request.get("pipeline") instanceof BsonArray pipeline
                 && !pipeline.isEmpty()

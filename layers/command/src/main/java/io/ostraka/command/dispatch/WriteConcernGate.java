@@ -44,8 +44,13 @@ public record WriteConcernGate<R>(Command<R> inner, Replication replication) imp
         };
     }
 
-    /** Returns the {@code $out} or {@code $merge} stage that an aggregate will run. */
+    /** Returns the {@code $out} or {@code $merge} stage that an aggregate will run, or one with the target of a mapReduce. */
     public static Optional<RawDocument> outputStage(RawDocument request) {
+        if ("mapReduce".equalsIgnoreCase(request.firstName())) {
+            return Optional.ofNullable(request.get("out"))
+                    .flatMap(MapReduceOutput::parse)
+                    .map(output -> new RawBuilder().put("$out", output.target()).build());
+        }
         RawCursor pipeline = "aggregate".equals(request.firstName()) ? request.find("pipeline") : null;
         if (pipeline == null || !pipeline.isArray()) {
             return Optional.empty();

@@ -25,6 +25,7 @@ import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.command.request.read.FileMd5Request;
 import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.command.request.read.MapReduceRequest;
 import io.ostraka.command.request.write.BulkWriteRequest;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.request.write.FindAndModifyRequest;
@@ -74,12 +75,16 @@ public final class CrudSpecs {
                     "killCursors",
                     new CommandRequirements("killCursors", CommandRequirements.Scope.COLLECTION, false, false, CONTROL))
             .with(AT_SNAPSHOT, TRANSACTION_STATEMENT, STATEMENT_ON_ADMIN);
+    public static final CommandSpec<MapReduceRequest> MAP_REDUCE = CommandSpec.of(
+                    "mapReduce", read("find"), "mapreduce")
+            .withParser(MapReduceRequest::parse)
+            .with(QUERY, EXPLAINABLE);
     public static final CommandSpec<UpdateRequest> UPDATE = CommandSpec.of("update", write("update"))
             .withParser(UpdateRequest::parse)
             .with(DOCUMENT_WRITE, EXPLAINABLE, TRANSACTION_STATEMENT);
 
     private static final List<CommandSpec<?>> STATEMENTS =
-            List.of(FIND, INSERT, UPDATE, DELETE, FIND_AND_MODIFY, BULK_WRITE, AGGREGATE, COUNT, DISTINCT);
+            List.of(FIND, INSERT, UPDATE, DELETE, FIND_AND_MODIFY, BULK_WRITE, AGGREGATE, COUNT, DISTINCT, MAP_REDUCE);
 
     private CrudSpecs() {}
 

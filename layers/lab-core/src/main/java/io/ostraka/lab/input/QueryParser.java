@@ -92,7 +92,7 @@ final class QueryParser {
         } else if (name.equals("aggregate") && isOplogFilter(source)) {
             return Optional.empty();
         } else {
-            // JavaScript cannot narrow the set of shards, and the filter parser rejects it.
+            // JavaScript cannot narrow the set of shards, and the lab does not run it.
             BsonDocument routable = source.clone();
             routable.remove("$where");
             filter = FilterParser.parse(routable, variables);

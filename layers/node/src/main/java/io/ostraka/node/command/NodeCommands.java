@@ -2,6 +2,7 @@ package io.ostraka.node.command;
 
 import io.ostraka.command.admin.ConcernDefaults;
 import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.admin.MapReduceCommand;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Command;
@@ -283,6 +284,7 @@ public final class NodeCommands {
                                 ? List.of(member.snapshots(), member.local().snapshots())
                                 : List.of(member.snapshots())),
                 new ListIndexesCommand(reading, parts.cursors()),
+                new MapReduceCommand(aggregate, (_, _) -> false),
                 new ReIndexCommand(member.snapshots(), member.indexes(), member.set()),
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
                 new SnapshotCatalogCommand(

@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.replication.ProposalOutcome;
 import java.util.ArrayDeque;
@@ -86,8 +87,10 @@ public final class UpdateQueue {
             if (next == null) {
                 return;
             }
-            Optional<Combined> combined = next.update
-                    .evaluateOn(pending, id, holderLocks)
+            RawDocument current = pending;
+            // A script runs in its own request, which is charged for it and can be killed.
+            Optional<Combined> combined = Scripts.forbid(
+                            "another request", () -> next.update.evaluateOn(current, id, holderLocks))
                     .map(changes -> new Combined(changes, new CompletableFuture<>()));
             if (combined.isPresent()) {
                 into.add(combined.get());

@@ -11,7 +11,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 /** An accumulator's name, argument syntax and factory. */
 @NullMarked
 public final class AccumulatorKind {
+    public static final String SCRIPT = "$accumulator";
+
     /** The syntax of the argument. */
     public enum Form {
         /** One expression. */
@@ -34,7 +38,9 @@ public final class AccumulatorKind {
         /** {@code {input, method}}. */
         MEDIAN,
         /** {@code {input, p, method}}. */
-        PERCENTILE
+        PERCENTILE,
+        /** JavaScript functions and their arguments. */
+        SCRIPT
     }
 
     /** Creates an accumulator from {@code n} or {@code p}, which is BSON null if the syntax has neither. */
@@ -106,9 +112,16 @@ public final class AccumulatorKind {
         return Optional.ofNullable(TABLE.get(name));
     }
 
+    /** Returns the kind of one accumulated field that runs JavaScript, whose factory takes the parameter. */
+    public static AccumulatorKind scripted(String name, Function<BsonValue, Accumulator> factory) {
+        return new AccumulatorKind(name, Form.SCRIPT, (parameter, _) -> factory.apply(parameter));
+    }
+
     /** Returns all accumulator names, sorted. */
     public static List<String> names() {
-        return Values.sorted(TABLE.keySet());
+        return Stream.concat(Stream.of(SCRIPT), TABLE.keySet().stream())
+                .sorted()
+                .toList();
     }
 
     public String name() {
@@ -133,7 +146,7 @@ public final class AccumulatorKind {
     public boolean isOrderSensitive() {
         return switch (name) {
             case "$first", "$firstN", "$last", "$lastN", "$push", "$mergeObjects" -> true;
-            default -> false;
+            default -> form == Form.SCRIPT;
         };
     }
 }

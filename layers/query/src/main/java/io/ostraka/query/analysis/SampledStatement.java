@@ -40,8 +40,8 @@ record SampledStatement(
                 first(command, "updates", "deletes", "ops") instanceof BsonArray batch && !batch.isEmpty()
                         ? batch.getFirst().asDocument()
                         : command;
-        Filter filter = FilterParser.parse(
-                first(statement, "filter", "query", "q").asDocument(),
+        Filter filter = FilterParser.parseQuery(
+                RawDocument.of(first(statement, "filter", "query", "q").asDocument()),
                 Variables.of(first(command, "let").asDocument(), context));
         BsonDocument collation = first(statement, "collation").asDocument();
         BsonValue update = first(statement, "u", "updateMods", "update");

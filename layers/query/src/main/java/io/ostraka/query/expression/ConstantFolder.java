@@ -56,6 +56,8 @@ public final class ConstantFolder {
     private static boolean isConstant(Expression expression, boolean knowsOperation) {
         return switch (expression) {
             case Expression.Field _, Expression.Meta _ -> false;
+            // A script need not be deterministic.
+            case Expression.ScriptCall _, Expression.Where _, Expression.Emit _ -> false;
             case Expression.Variable variable ->
                 !DOCUMENT_VARIABLES.contains(variable.name())
                         && (knowsOperation || !OPERATION_VARIABLES.contains(variable.name()));
@@ -68,6 +70,8 @@ public final class ConstantFolder {
         return switch (expression) {
             case Expression.Literal _, Expression.Field _, Expression.Meta _, Expression.Variable _ -> List.of();
             case Expression.ObjectOf(var fields) -> values(fields).toList();
+            case Expression.Where _, Expression.Emit _ -> List.of();
+            case Expression.ScriptCall call -> List.of(call.arguments());
             case Expression.ArrayOf(var items) -> items;
             case Expression.Call call -> call.arguments();
             case Expression.All(var parts) -> parts;

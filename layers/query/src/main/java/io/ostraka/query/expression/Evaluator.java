@@ -11,7 +11,9 @@ import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
@@ -96,7 +98,18 @@ public final class Evaluator {
             case Expression.MapEach each -> map(each, scope);
             case Expression.FilterEach each -> filter(each, scope);
             case Expression.Reduce reduce -> reduce(reduce, scope);
+            case Expression.ScriptCall call -> memory.keep(mark, "$function", callScript(call, scope));
+            case Expression.Where(var script) -> Values.of(Scripts.sandbox().test(script, scope.root()));
+            case Expression.Emit(var script) ->
+                memory.keep(mark, "mapReduce", Scripts.sandbox().map(script, scope.root()));
         };
+    }
+
+    private BsonValue callScript(Expression.ScriptCall call, Scope scope) {
+        if (!(value(call.arguments(), scope) instanceof BsonArray arguments)) {
+            throw ErrorCode.location(31266, "The args field must be of type array");
+        }
+        return Scripts.sandbox().call(call.script(), arguments);
     }
 
     private Scope bind(List<Expression.Entry> variables, Scope scope) {

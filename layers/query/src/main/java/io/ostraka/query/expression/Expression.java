@@ -1,6 +1,7 @@
 package io.ostraka.query.expression;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Script;
 import io.ostraka.query.run.Metadata;
 import java.util.List;
 import java.util.Optional;
@@ -83,4 +84,13 @@ public sealed interface Expression {
     record FilterEach(Expression input, String as, Expression test, Optional<Expression> limit) implements Expression {}
 
     record Reduce(Expression input, Expression initial, Expression in) implements Expression {}
+
+    /** {@code $function}. */
+    record ScriptCall(Script script, Expression arguments) implements Expression {}
+
+    /** {@code $where}. */
+    record Where(Script script) implements Expression {}
+
+    /** The pairs that the map function of {@code mapReduce} emits for the document. */
+    record Emit(Script script) implements Expression {}
 }

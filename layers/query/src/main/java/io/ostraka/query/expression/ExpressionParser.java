@@ -59,7 +59,9 @@ public final class ExpressionParser {
 
     /** Whether there is such an operator. */
     public static boolean knows(String name) {
-        return SpecialForms.TABLE.containsKey(name) || FunctionTable.ALL.containsKey(name);
+        return SpecialForms.TABLE.containsKey(name)
+                || FunctionTable.ALL.containsKey(name)
+                || name.equals(ScriptExpressions.EMIT);
     }
 
     ExpressionParser with(Set<String> more) {
@@ -209,12 +211,12 @@ public final class ExpressionParser {
         if (form != null) {
             return form.read(this, argument);
         }
+        if (name.equals(ScriptExpressions.EMIT)) {
+            return new Expression.Emit(ScriptExpressions.mapReduceScript(argument));
+        }
         Function function = FunctionTable.ALL.get(name);
         if (function == null) {
-            throw INVALID_PIPELINE_OPERATOR.because(
-                    "Unrecognized expression '%s'%s",
-                    name,
-                    name.equals("$function") ? ": server-side JavaScript is not supported; use other expressions" : "");
+            throw INVALID_PIPELINE_OPERATOR.because("Unrecognized expression '%s'", name);
         }
         return fold(new Expression.Call(
                 function, function.names().isEmpty() ? inOrder(function, argument) : byName(function, argument)));

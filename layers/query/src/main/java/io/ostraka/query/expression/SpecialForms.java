@@ -33,6 +33,7 @@ final class SpecialForms {
             Map.entry("$cond", SpecialForms::cond),
             Map.entry("$const", (_, argument) -> new Expression.Literal(argument)),
             Map.entry("$filter", SpecialForms::filter),
+            Map.entry("$function", ScriptExpressions::function),
             Map.entry("$getField", SpecialForms::getField),
             Map.entry("$ifNull", SpecialForms::ifNull),
             Map.entry("$let", SpecialForms::let),

@@ -36,11 +36,15 @@ public sealed interface Filter {
     record Field(FieldPath path, ValueTest test) implements Filter {}
 
     /**
-     * {@code $expr}.
+     * {@code $expr} or {@code $where}.
      *
      * @param source as the client wrote it
      */
-    record Expr(Expression expression, BsonValue source) implements Filter {}
+    record Expr(Expression expression, BsonValue source) implements Filter {
+        public boolean isWhere() {
+            return expression instanceof Expression.Where;
+        }
+    }
 
     /**
      * {@code $jsonSchema}.

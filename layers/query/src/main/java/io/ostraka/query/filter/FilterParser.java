@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.ExpressionParser;
+import io.ostraka.query.expression.ScriptExpressions;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.schema.SchemaParser;
 import io.ostraka.query.value.Values;
@@ -55,6 +56,13 @@ public final class FilterParser {
         return new Filter.Always(matches);
     }
 
+    private static Filter where(BsonValue argument, FilterContext within) {
+        if (!within.allowsWhere()) {
+            throw BAD_VALUE.because("$where is not allowed in this context. Use $expr, with $function if need be.");
+        }
+        return new Filter.Expr(ScriptExpressions.where(argument), argument);
+    }
+
     /** {@code $sampleRate}: each document by its own lot. */
     private static Filter sampleRate(BsonValue argument) {
         if (!Values.isNumber(argument)) {
@@ -79,15 +87,24 @@ public final class FilterParser {
 
     /** Reads a filter whose expressions may use variables. */
     public static Filter parse(BsonDocument filter, Variables variables) {
-        variables.reserveUses(filter);
-        Filter read = parse(filter, FilterContext.top(variables));
+        return parseWhole(filter, FilterContext.top(variables));
+    }
+
+    /** Parses the filter of a find, count, distinct or write, which alone may have {@code $where}. */
+    public static Filter parseQuery(RawDocument filter, Variables variables) {
+        return parseWhole(filter.toBson(), new FilterContext(0, variables, false, true));
+    }
+
+    private static Filter parseWhole(BsonDocument filter, FilterContext top) {
+        top.variables().reserveUses(filter);
+        Filter read = parse(filter, top);
         SpecialConditions.check(read);
         return Filters.expressionsLast(read);
     }
 
     /** Parses a stored validator or partial filter, without the checks that earlier releases did not make. */
     public static Filter parseStored(BsonDocument filter) {
-        return parse(filter, new FilterContext(0, Variables.NONE, true));
+        return parse(filter, new FilterContext(0, Variables.NONE, true, false));
     }
 
     /** Every operator there is, sorted. */
@@ -95,6 +112,7 @@ public final class FilterParser {
         Set<String> names = new TreeSet<>(TOP_LEVEL.keySet());
         names.addAll(ValueTestParser.TABLE.keySet());
         names.add("$options");
+        names.add("$where");
         names.add("$rand"); // within $expr
         return Values.sorted(names);
     }
@@ -107,11 +125,7 @@ public final class FilterParser {
         filter.forEach((name, value) -> {
             boolean reference = FieldPath.isReferencePart(name);
             if (name.startsWith("$") && !reference) {
-                TopLevel operator = TOP_LEVEL.get(name);
-                if (name.equals("$where")) {
-                    throw BAD_VALUE.because(
-                            "$where is not allowed: server-side JavaScript is not supported; use $expr");
-                }
+                TopLevel operator = name.equals("$where") ? FilterParser::where : TOP_LEVEL.get(name);
                 if (operator == null) {
                     throw BAD_VALUE.because(
                             "unknown top level operator: %s. If you have a field name that starts with a '$' symbol,"
@@ -124,7 +138,7 @@ public final class FilterParser {
                 }
             } else {
                 FieldPath path = path(name);
-                for (ValueTest test : ValueTestParser.fieldValue(value, within.deeper())) {
+                for (ValueTest test : ValueTestParser.fieldValue(value, within.inField())) {
                     all.add(new Filter.Field(path, test));
                 }
             }

@@ -22,7 +22,7 @@ public final class FilterPrinter {
             case Filter.Or(var any) -> new BsonDocument("$or", printAll(any));
             case Filter.Nor(var none) -> new BsonDocument("$nor", printAll(none));
             case Filter.Field(var path, var test) -> new BsonDocument(path.text(), print(test));
-            case Filter.Expr expr -> new BsonDocument("$expr", expr.source());
+            case Filter.Expr expr -> new BsonDocument(expr.isWhere() ? "$where" : "$expr", expr.source());
             case Filter.Schema(var unused, var source) -> new BsonDocument("$jsonSchema", source);
             case Filter.Text text -> new BsonDocument("$text", text.source());
             case Filter.Always(var matches) ->

@@ -1,6 +1,8 @@
 package io.ostraka.query.filter;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.regex.Pattern;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -100,7 +102,7 @@ public final class Filters {
         };
     }
 
-    /** Moves each {@code $expr} behind the conditions beside it, which can then guard its errors. */
+    /** Moves each {@code $expr} behind the conditions beside it, which can then guard its errors. {@code $where} goes last. */
     static Filter expressionsLast(Filter filter) {
         if (!hasExpression(filter)) {
             return filter;
@@ -118,7 +120,23 @@ public final class Filters {
     }
 
     private static List<Filter> expressionsLast(Stream<Filter> filters) {
-        return filters.sorted(Comparator.comparing(Filters::hasExpression)).toList();
+        return filters.sorted(Comparator.<Filter, Boolean>comparing(Filters::hasExpression)
+                        .thenComparing(Filters::hasWhere))
+                .toList();
+    }
+
+    private static boolean hasWhere(Filter filter) {
+        return anyLeaf(filter, leaf -> leaf instanceof Filter.Expr expr && expr.isWhere());
+    }
+
+    /** Reports a syntax error in a {@code $where}, even if no document will reach it. */
+    public static void compileScripts(Filter filter) {
+        var _ = anyLeaf(filter, leaf -> {
+            if (leaf instanceof Filter.Expr(Expression.Where(var script), var _)) {
+                Scripts.sandbox().compile(script);
+            }
+            return false;
+        });
     }
 
     /** Whether the filter has an {@code $expr}, which can fail or be random. */

@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.REGEX_OPTIONS_TWICE;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.query.filter.ValueTest.Bits;
 import io.ostraka.query.filter.ValueTest.Comparison;
 import io.ostraka.query.regex.Pattern;
@@ -320,7 +321,7 @@ public final class ValueTestParser {
         if (!argument.isDocument()) {
             throw BAD_VALUE.because("$elemMatch needs an Object");
         }
-        return anyElement(argument.asDocument(), within);
+        return Scripts.forbid("$elemMatch", BAD_VALUE.number(), () -> anyElement(argument.asDocument(), within));
     }
 
     /** What {@code $elemMatch} asks of an array: conditions on its elements or on their fields, as they look. */

@@ -3,6 +3,7 @@ package io.ostraka.query.group;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.accumulator.Accumulator;
+import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.accumulator.RankingAccumulator;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
@@ -22,10 +23,10 @@ public final class AccumulatedFields {
         if (field.parameter() instanceof Expression.Literal(var constant)) {
             return field.kind().make(constant, context.collation());
         }
-        RawDocument group = new RawBuilder()
-                .elements(id.isDocument() ? RawDocument.of(id.asDocument()) : RawDocument.EMPTY)
-                .put("_id", id)
-                .build();
+        RawBuilder key =
+                new RawBuilder().elements(id.isDocument() ? RawDocument.of(id.asDocument()) : RawDocument.EMPTY);
+        // The initArgs of $accumulator see only the fields of the key.
+        RawDocument group = (field.kind().form() == AccumulatorKind.Form.SCRIPT ? key : key.put("_id", id)).build();
         return field.kind().make(Evaluator.evaluate(field.parameter(), new Scope(group, context)), context.collation());
     }
 

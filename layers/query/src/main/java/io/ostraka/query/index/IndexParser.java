@@ -13,6 +13,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
@@ -346,7 +347,9 @@ final class IndexParser {
         if (!option.isDocument()) {
             throw TYPE_MISMATCH.because("The field 'partialFilterExpression' must be an object");
         }
-        Filter filter = FilterParser.parseStored(option.document().toBson());
+        Filter filter = Scripts.forbid(
+                "a partial index",
+                () -> FilterParser.parseStored(option.document().toBson()));
         if (!PartialFilters.isAllowed(filter)) {
             throw CANNOT_CREATE_INDEX.because(
                     "unsupported expression in partial index: use equality, comparison, $exists: true, $type, $and,"

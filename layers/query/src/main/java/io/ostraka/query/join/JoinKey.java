@@ -36,8 +36,8 @@ record JoinKey(
         List<BsonDocument> conditions,
         List<RawDocument> rest) {
     /** These need the foreign collection's indexes, or change what a field path means. */
-    private static final Set<String> NOT_BATCHED =
-            Set.of("$text", "$geoNear", "$search", "$vectorSearch", "$rankFusion", "$meta", "$rand", "CURRENT");
+    private static final Set<String> NOT_BATCHED = Set.of(
+            "$text", "$geoNear", "$search", "$vectorSearch", "$rankFusion", "$meta", "$rand", "$function", "CURRENT");
 
     /** Returns empty if the subpipeline must query once per document. */
     static Optional<JoinKey> of(Stage.Lookup stage) {

@@ -35,6 +35,7 @@ import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -75,13 +76,13 @@ final class AccumulatedParser {
             throw GROUP_FIELD_HAS_SEVERAL_ACCUMULATORS.because("The field '%s' must specify one accumulator", name);
         }
         String operator = document.getFirstKey();
+        Optional<Stage.Accumulated> scripted =
+                ScriptAccumulatorParser.parse(name, operator, document.get(operator), variables);
+        if (scripted.isPresent()) {
+            return scripted.get();
+        }
         AccumulatorKind kind = AccumulatorKind.of(operator)
-                .orElseThrow(() -> UNKNOWN_GROUP_OPERATOR.because(
-                        "unknown group operator '%s'%s",
-                        operator,
-                        operator.equals("$accumulator")
-                                ? ": server-side JavaScript is not supported; use other accumulators"
-                                : ""));
+                .orElseThrow(() -> UNKNOWN_GROUP_OPERATOR.because("unknown group operator '%s'", operator));
         return accumulated(name, kind, single(kind, document.get(operator)));
     }
 
@@ -96,6 +97,7 @@ final class AccumulatedParser {
                 Expression one = new Expression.Literal(NumberAccumulators.ONE);
                 yield new Stage.Accumulated(name, kind, one, NOTHING, SortPattern.NATURAL);
             }
+            case SCRIPT -> throw new IllegalArgumentException(kind + " has its own parser");
             case FEW -> few(name, kind, argument);
             case RANKED, RANKED_FEW -> ranked(name, kind, argument);
             case MEDIAN, PERCENTILE -> quantiles(name, kind, argument);

@@ -24,7 +24,9 @@ import static io.ostraka.core.error.ErrorCode.GRANULARITY_NOT_STRING;
 
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.expression.ComparedField;
+import io.ostraka.query.expression.ConstantFolder;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.stage.Granularity;
@@ -167,10 +169,16 @@ final class BucketParser {
                     "The $bucketAuto 'buckets' field must be greater than 0, but found: %s", Values.show(buckets));
         }
         BsonDocument output = output(options, BUCKET_AUTO_OUTPUT_NOT_OBJECT);
+        List<Stage.Accumulated> fields = new AccumulatedParser(variables).fields(output.isEmpty() ? COUNT : output);
+        if (fields.stream()
+                .anyMatch(field -> field.kind().form() == AccumulatorKind.Form.SCRIPT
+                        && !ConstantFolder.isConstant(field.parameter()))) {
+            throw ErrorCode.location(4544714, "Can't refer to the group key in $bucketAuto");
+        }
         return new Stage.BucketAuto(
                 variables.expression(by),
                 (int) Values.toLong(buckets),
-                new AccumulatedParser(variables).fields(output.isEmpty() ? COUNT : output),
+                fields,
                 Optional.ofNullable(granularity)
                         .map(name -> Granularity.of(name.asString().getValue())),
                 options);

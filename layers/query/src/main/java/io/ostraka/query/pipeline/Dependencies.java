@@ -18,8 +18,16 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Dependencies {
     /** Operators that read a document without a field path, or whose result depends on how often they run. */
-    private static final Set<String> OPAQUE =
-            Set.of("$getField", "$meta", "$rand", "$sampleRate", "$jsonSchema", "$where", "$text", "CURRENT");
+    private static final Set<String> OPAQUE = Set.of(
+            "$getField",
+            "$meta",
+            "$rand",
+            "$sampleRate",
+            "$jsonSchema",
+            "$function",
+            "$ostrakaEmit",
+            "$text",
+            "CURRENT");
 
     private final Set<String> fields = new TreeSet<>();
     private final Set<FieldPath> paths = new TreeSet<>();

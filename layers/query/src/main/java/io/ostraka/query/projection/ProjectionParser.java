@@ -194,8 +194,7 @@ final class ProjectionParser {
                     value.size(),
                     Values.show(value));
         }
-        boolean script = first.equals("$function"); // refused with its reason
-        if (!adding && !script && !ExpressionParser.knows(first)) {
+        if (!adding && !ExpressionParser.knows(first)) {
             throw UNKNOWN_IN_PROJECTION.because("Unknown expression %s", first);
         }
         computed(name, value);

@@ -18,7 +18,8 @@ import org.jspecify.annotations.Nullable;
 public final class ChargedStream implements DocumentStream {
     private static final long OPEN_PLAN_BYTES = 4 << 10;
 
-    private static final Set<String> RANDOM = Set.of("$rand", "$sample", "$sampleRate");
+    private static final Set<String> RANDOM =
+            Set.of("$rand", "$sample", "$sampleRate", "$function", "$accumulator", "$where");
 
     private final DocumentStream input;
     private final List<RawDocument> stages;

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.filter.ValueTestParser;
@@ -202,7 +203,8 @@ final class ModifierParser {
 
     private static Modifier pull(BsonValue condition) {
         if (condition.isDocument()
-                && ValueTestParser.anyElement(condition.asDocument()) instanceof ValueTest.ElementMatches(var filter)) {
+                && Scripts.forbid("$pull", () -> ValueTestParser.anyElement(condition.asDocument()))
+                        instanceof ValueTest.ElementMatches(var filter)) {
             return new Modifier.PullMatching(filter, true);
         }
         if (condition.isDocument() || condition.isRegularExpression()) {

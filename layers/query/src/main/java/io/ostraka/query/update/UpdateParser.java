@@ -10,6 +10,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
@@ -211,7 +212,8 @@ public final class UpdateParser {
                                 + " string beginning with a lowercase letter, found '%s'",
                         name);
             }
-            if (filters.put(name, FilterParser.parse(decoded, variables)) != null) {
+            if (filters.put(name, Scripts.forbid("arrayFilters", () -> FilterParser.parse(decoded, variables)))
+                    != null) {
                 throw FAILED_TO_PARSE.because(
                         "Found multiple array filters with the same top-level field name %s", name);
             }

@@ -397,7 +397,7 @@ public final class Updater {
             case Filter.And(var all) -> all.stream().anyMatch(Updater::hasExpression);
             case Filter.Or(var any) -> any.stream().anyMatch(Updater::hasExpression);
             case Filter.Nor(var none) -> none.stream().anyMatch(Updater::hasExpression);
-            default -> filter instanceof Filter.Expr;
+            default -> filter instanceof Filter.Expr expr && !expr.isWhere();
         };
     }
 

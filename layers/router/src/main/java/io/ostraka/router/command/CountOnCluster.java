@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
@@ -64,7 +65,7 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
 
     private long ofCollection(CountRequest request, Operation operation) {
         var _ = services.queryTime(operation);
-        Filter filter = FilterParser.parse(request.query());
+        Filter filter = FilterParser.parseQuery(request.query(), Variables.NONE);
         return services.retry()
                 .run(
                         new Namespace(request.database(), request.collection()),

@@ -1,6 +1,7 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.admin.MapReduceCommand;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.request.read.FileMd5Request;
@@ -47,6 +48,10 @@ public final class DataCommands {
         all.add(CrudSpecs.FILEMD5.handleRaw((request, operation) -> md5(request, aggregate, operation)));
         all.add(new FindAndModifyOnCluster(services));
         all.add(new FindOnCluster(services, aggregate));
+        all.add(new MapReduceCommand(
+                aggregate,
+                (namespace, operation) ->
+                        services.cache().latest(namespace, operation).isSharded()));
         all.addAll(new WriteCommands(services).all());
         all.addAll(collections.all());
         all.addAll(indexes.all());

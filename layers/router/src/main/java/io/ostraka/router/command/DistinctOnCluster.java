@@ -9,6 +9,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.execute.DistinctValues;
+import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
@@ -61,7 +62,7 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
 
     private RawDocument ofCollection(DistinctRequest request, Operation operation) {
         var _ = services.queryTime(operation);
-        Filter filter = FilterParser.parse(request.query());
+        Filter filter = FilterParser.parseQuery(request.query(), Variables.NONE);
         return services.retry()
                 .run(
                         new Namespace(request.database(), request.collection()),

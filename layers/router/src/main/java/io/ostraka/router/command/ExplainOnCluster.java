@@ -11,6 +11,7 @@ import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.command.request.read.MapReduceRequest;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.request.write.UpdateRequest;
@@ -72,6 +73,14 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         if ("aggregate".equals(name)) {
             AggregateRequest aggregate = AggregateRequest.parse(explaining(request));
             return aggregate(aggregate, request.command(), request.verbosity(), operation);
+        }
+        if ("mapReduce".equalsIgnoreCase(name)) {
+            MapReduceRequest mapReduce = MapReduceRequest.parse(request.fields());
+            return aggregate(
+                    AggregateRequest.parse(mapReduce.aggregateFields()),
+                    mapReduce.aggregate(),
+                    request.verbosity(),
+                    operation);
         }
         Explained explained = explained(request, services.context(operation));
         return ShownView.reading(
@@ -178,7 +187,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         switch (String.valueOf(command.firstName())) {
             case "find" -> {
                 FindRequest find = FindRequest.parse(fields);
-                Filter filter = FilterParser.parse(find.filter().toBson(), Variables.of(find.let(), context));
+                Filter filter = FilterParser.parseQuery(find.filter(), Variables.of(find.let(), context));
                 return new Explained(
                         new Namespace(find.database(), find.collection()),
                         filter,
@@ -191,7 +200,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 CountRequest count = CountRequest.parse(fields);
                 return new Explained(
                         new Namespace(count.database(), count.collection()),
-                        FilterParser.parse(count.query()),
+                        FilterParser.parseQuery(count.query(), Variables.NONE),
                         count.collation(),
                         ExplainReply.Kind.READ,
                         CountOnCluster.body(count, false, command).build(),
@@ -202,7 +211,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 return whole(
                         distinct.database(),
                         distinct.collection(),
-                        FilterParser.parse(distinct.query()),
+                        FilterParser.parseQuery(distinct.query(), Variables.NONE),
                         distinct.collation(),
                         ExplainReply.Kind.READ,
                         command);
@@ -213,7 +222,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 return whole(
                         update.database(),
                         update.collection(),
-                        FilterParser.parse(filter.toBson(), Variables.of(update.let(), context)),
+                        FilterParser.parseQuery(filter, Variables.of(update.let(), context)),
                         update.statements().getFirst().collation(),
                         ExplainReply.Kind.WRITE,
                         command);
@@ -224,7 +233,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 return whole(
                         delete.database(),
                         delete.collection(),
-                        FilterParser.parse(filter.toBson(), Variables.of(delete.let(), context)),
+                        FilterParser.parseQuery(filter, Variables.of(delete.let(), context)),
                         delete.statements().getFirst().collation(),
                         ExplainReply.Kind.WRITE,
                         command);
@@ -234,7 +243,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 return whole(
                         modify.database(),
                         modify.collection(),
-                        FilterParser.parse(modify.query().toBson(), Variables.of(modify.let(), context)),
+                        FilterParser.parseQuery(modify.query(), Variables.of(modify.let(), context)),
                         modify.collation(),
                         ExplainReply.Kind.WRITE,
                         command);

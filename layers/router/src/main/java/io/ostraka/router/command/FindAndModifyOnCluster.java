@@ -62,7 +62,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         }
         Namespace namespace = new Namespace(request.database(), request.collection());
         Filter filter =
-                FilterParser.parse(request.query().toBson(), Variables.of(request.let(), services.context(operation)));
+                FilterParser.parseQuery(request.query(), Variables.of(request.let(), services.context(operation)));
         return services.retry().run(namespace, operation, routing -> {
             Routing located = request.upsert() ? services.cache().orCreated(routing, operation) : routing;
             CrossShardStatement statement = new CrossShardStatement(services, namespace);

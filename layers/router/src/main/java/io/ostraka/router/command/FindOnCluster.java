@@ -71,7 +71,7 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     private RawDocument ofCollection(FindRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         Variables variables = Variables.of(request.let(), services.context(operation));
-        Filter filter = FilterParser.parse(request.filter().toBson(), variables);
+        Filter filter = FilterParser.parseQuery(request.filter(), variables);
         BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
         Found found =
                 services.retry().run(namespace, operation, routing -> open(request, filter, routing, batch, operation));

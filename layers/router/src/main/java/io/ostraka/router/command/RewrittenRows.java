@@ -52,7 +52,7 @@ record RewrittenRows(Map<BsonValue, BsonDocument> before, Map<BsonValue, BsonDoc
             Updater updater = updates.updater(
                     filter, statement.update(), statement.arrayFilters(), statement.constants(), collation);
             DocumentTest test =
-                    FilterCompiler.compile(FilterParser.parse(filter.toBson(), variables), context.with(collation));
+                    FilterCompiler.compile(FilterParser.parseQuery(filter, variables), context.with(collation));
             // With a sort any of them may be the one.
             boolean all = statement.multi() || statement.sort().isPresent();
             int found = 0;

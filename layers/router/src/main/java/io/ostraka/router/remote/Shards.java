@@ -39,6 +39,7 @@ public final class Shards {
     private volatile long loadedAt;
 
     private volatile long chunkBytes;
+    private volatile int dataFormat = DataFormat.FIRST;
     private volatile TimeEncoding timeEncoding = TimeEncoding.UNSIGNED;
     private volatile BsonTimestamp topologyTime = new BsonTimestamp();
 
@@ -86,6 +87,14 @@ public final class Shards {
     /** Returns the encoding of the config servers, which change it after every shard has. It is loaded with the shards. */
     public TimeEncoding timeEncoding() {
         return timeEncoding;
+    }
+
+    /** Returns the data format of the config servers, which change it last. It asks them unless the latest is known. */
+    public int dataFormat(Operation operation) {
+        if (dataFormat < DataFormat.LATEST) {
+            refresh(operation);
+        }
+        return dataFormat;
     }
 
     /** The cluster's chunk size as the config servers said when they were last asked for the shards; 0 before. */
@@ -143,9 +152,9 @@ public final class Shards {
                     && old.replicaSetId().equals(bound);
             now.put(id, same ? old : new ReplicaSetClient(client.boundTo(bound), host));
         }
-        timeEncoding =
-                TimeEncoding.ofFormat(reply.getInt32(GetShardsRequest.DATA_FORMAT, new BsonInt32(DataFormat.FIRST))
-                        .getValue());
+        dataFormat = reply.getInt32(GetShardsRequest.DATA_FORMAT, new BsonInt32(DataFormat.FIRST))
+                .getValue();
+        timeEncoding = TimeEncoding.ofFormat(dataFormat);
         known = java.util.Collections.unmodifiableMap(now);
         loadedAt = time;
         topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);

@@ -75,7 +75,7 @@ final class SelectingRoutes {
             return new Route.One(routing.primary(), statement.raw());
         }
         RoutingTable table = routing.table().get();
-        Filter parsed = FilterParser.parse(statement.filter().toBson(), variables);
+        Filter parsed = FilterParser.parseQuery(statement.filter(), variables);
         // A retry of a single write has a later $$NOW, and must still reach the shard that ran the first attempt.
         Filter filter =
                 statement.multi() ? services.foldConstants(parsed, routing, statement.collation(), operation) : parsed;

@@ -69,7 +69,7 @@ public final class UpsertDocuments {
             case Modification.Pipeline(var stages) -> UpdateParser.parsePipeline(stages, all);
         };
         return Updater.of(
-                update, FilterParser.parse(filter.toBson(), all), new UpdateContext(context.with(collation), ids));
+                update, FilterParser.parseQuery(filter, all), new UpdateContext(context.with(collation), ids));
     }
 
     private static List<RawDocument> documents(Optional<RawDocument> array) {

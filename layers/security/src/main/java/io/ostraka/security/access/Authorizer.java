@@ -36,6 +36,7 @@ public final class Authorizer {
         rule(DataRules::delete, "delete");
         rule(DataRules::findAndModify, "findAndModify");
         rule(DataRules::bulkWrite, "bulkWrite");
+        rule(DataRules::mapReduce, "mapReduce");
         rule(DataRules::create, "create");
         rule(DataRules::collMod, "collMod");
         rule(DataRules::rename, "renameCollection");

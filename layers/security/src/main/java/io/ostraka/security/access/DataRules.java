@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.catalog.CappedRequest;
 import io.ostraka.command.request.catalog.RenameRequest;
 import io.ostraka.command.request.read.FileMd5Request;
+import io.ostraka.command.request.read.MapReduceRequest;
 import io.ostraka.command.request.write.BulkWriteRequest;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.request.write.Within;
@@ -108,6 +109,11 @@ final class DataRules {
         } else {
             rules.checkCommand(source, pipeline);
         }
+    }
+
+    /** Needs the privileges of the pipeline that it runs. */
+    static void mapReduce(Caller caller, Fields fields) {
+        aggregate(caller, MapReduceRequest.parse(fields).aggregateFields(), false);
     }
 
     static void create(Caller caller, Fields fields) {

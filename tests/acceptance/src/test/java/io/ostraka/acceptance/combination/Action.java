@@ -26,7 +26,8 @@ record Action(String name, int weight, String commands, Predicate<Turn> applies,
                         KeyActions.ALL,
                         TopologyActions.ALL,
                         UndoActions.ALL,
-                        MaintenanceActions.ALL)
+                        MaintenanceActions.ALL,
+                        ScriptActions.ALL)
                 .flatMap(List::stream)
                 .toList();
     }

@@ -4,7 +4,9 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.reference.RepeatedNames;
+import io.ostraka.core.bson.ValueOrder;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -166,6 +168,10 @@ final class SpecRun {
                         .map(each -> each.codeName())
                         .orElse("Location" + code);
                 return new Outcome(reply, Optional.of(name));
+            }
+            if (when.command().getFirstKey().equalsIgnoreCase("mapReduce") && reply.isArray("results")) {
+                reply.getArray("results")
+                        .sort(Comparator.comparing(row -> row.asDocument().get("_id"), ValueOrder.ORDER));
             }
             return new Outcome(reply, Optional.empty());
         } catch (MongoCommandException e) {

@@ -45,6 +45,7 @@
  *   { $sum: "$n", window: { documents: [-1, 0] } } -> [1, 3, 5]
  * </pre>
  *
- * <p><b>Always.</b> Numbers are compared by value, in tables with their type. Each page has a database of its own.
+ * <p><b>Always.</b> Numbers are compared by value, in tables with their type. The inline results of {@code mapReduce} are sorted by
+ * {@code _id}. Each page has a database of its own.
  */
 package io.ostraka.acceptance.spec;

@@ -62,7 +62,7 @@ class StructureTest {
     };
 
     private static final String CHECKED =
-            "core query wire command security storage replication replica-set node search sharding router lab-core console server lab backup sync undo junit";
+            "core query script wire command security storage replication replica-set node search sharding router lab-core console server lab backup sync undo junit";
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 
@@ -131,6 +131,8 @@ class StructureTest {
                         "io.ostraka.security.user.."),
                 only("ch.obermuhlner.math.big..", "io.ostraka.query.expression.."),
                 only("org.apache.lucene..", "io.ostraka.query.text..", "io.ostraka.search.."),
+                only("io.roastedroot..", "io.ostraka.script.."),
+                only("run.endive..", "io.ostraka.script.."),
                 only("org.tartarus.snowball..", "io.ostraka.query.text.."),
                 only("com.google.common..", "io.ostraka.query.geo.."),
                 only(

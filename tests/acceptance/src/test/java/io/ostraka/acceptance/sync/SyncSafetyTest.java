@@ -447,7 +447,7 @@ class SyncSafetyTest {
                 directory.resolve("mongod.log"),
                 Stream.of(
                                 "{find: 'users', filter: {e: 1}, $db: 'shop'}",
-                                "{find: 'users', filter: {$where: 'true'}}",
+                                "{aggregate: 'users', pipeline: [{$queryStats: {}}], cursor: {}}",
                                 "{aggregate: 'users', pipeline: [{$mergeCursors: {}}], cursor: {}}",
                                 "{aggregate: 'system.buckets.s', pipeline: [], hint: {$hint: 'meta_1_t_1'}, cursor: {}}",
                                 "{mapReduce: 'users'}")
@@ -456,7 +456,7 @@ class SyncSafetyTest {
                         .toList());
         assertThat(source.start("check", target, "--log", log.toString(), "--trial-port", "" + Side.port(2))
                         .exitsWith(1))
-                .contains("Checked 3", "$where", "mapReduce", "Errors: 2");
+                .contains("Checked 3", "$queryStats", "mapReduce", "Errors: 2");
         assertThat(target.client.listDatabaseNames()).doesNotContain("shop");
     }
 

@@ -218,11 +218,13 @@ class StoredDataTest {
             old.runCommand(Document.parse("{create: 'readings', timeseries: {timeField: 't'}}"));
             old.getCollection("readings").createIndex(new Document("_id", 1));
             assertThat(old.getCollection("readings").listIndexes()).isEmpty();
+            Document script = new Document("$where", "true");
+            assertThatThrownBy(() -> places.find(script).first()).hasMessageContaining("data format 8");
 
             new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
             places.insertMany(locations);
             places.insertOne(named);
-            assertThat(places.deleteMany(new Document()).getDeletedCount()).isEqualTo(4);
+            assertThat(places.deleteMany(script).getDeletedCount()).isEqualTo(4);
             old.getCollection("readings").createIndex(new Document("_id", 1));
             assertThat(old.getCollection("readings").listIndexes()).hasSize(1);
         }

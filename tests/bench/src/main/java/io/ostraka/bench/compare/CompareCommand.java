@@ -58,6 +58,7 @@ public final class CompareCommand {
                                                         .boxed()
                                                         .toList());
                     case "contention" -> ContentionComparison.run(ours, theirs, size);
+                    case "scripts" -> new Comparison(ours, theirs).runScripts(size);
                     case "rebalance" -> new Comparison(ours, theirs).moveData(size);
                     default ->
                         new Comparison(ours, theirs)

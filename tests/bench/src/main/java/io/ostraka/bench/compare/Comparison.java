@@ -58,6 +58,13 @@ final class Comparison {
                 Collections.min(ratios));
     }
 
+    void runScripts(int size) {
+        List.of(ours, theirs).forEach(on -> {
+            var _ = load(on, size);
+        });
+        ScriptWorkloads.all().forEach(workload -> compare(workload, size));
+    }
+
     /** Loads one side at a time, so that its background work does not slow the other. */
     private static long load(Deployment on, int size) {
         on.shardOrders("orders", "customer");

@@ -230,7 +230,7 @@ final class ReadWorkloads {
                         .sum());
     }
 
-    private static Workload find(
+    static Workload find(
             String name,
             String collection,
             String filter,
@@ -245,7 +245,7 @@ final class ReadWorkloads {
                         options.apply(on.collection(collection).find(query).sort(order)), !order.isEmpty()));
     }
 
-    private static Workload pipeline(String name, String collection, String stages) {
+    static Workload pipeline(String name, String collection, String stages) {
         List<BsonDocument> parsed = BsonArray.parse("[" + stages + "]").stream()
                 .map(BsonValue::asDocument)
                 .toList();

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
@@ -44,7 +45,7 @@ final class CollectionOptions {
                 throw INVALID_OPTIONS.because(
                         "Document validators are not allowed on collections in the %s database", database);
             }
-            Filter parsed = FilterParser.parse(filter);
+            Filter parsed = Scripts.forbid("a validator", 4660800, () -> FilterParser.parse(filter));
             if (TextFilters.isIn(parsed) || GeoTests.near(parsed).isPresent()) {
                 throw ErrorCode.location(
                         TextFilters.isIn(parsed) ? ErrorCode.BAD_VALUE.number() : 5626500,

@@ -9,6 +9,7 @@ import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.request.read.ExplainRequest;
 import io.ostraka.command.request.read.FindRequest;
+import io.ostraka.command.request.read.MapReduceRequest;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.request.write.UpdateRequest;
@@ -100,6 +101,11 @@ public final class ExplainCommand extends DeclaredCommand<ExplainRequest> {
                 // Inside explain a pipeline needs no cursor option.
                 yield overView(request, AggregateRequest.parse(withCursor(request)), operation);
             }
+            case "mapReduce", "mapreduce" ->
+                overView(
+                        request,
+                        AggregateRequest.parse(MapReduceRequest.parse(fields).aggregateFields()),
+                        operation);
             case "update" -> {
                 UpdateRequest update = UpdateRequest.parse(fields);
                 UpdateRequest.Statement first = update.statements().getFirst();

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.KeyLimits;
 import io.ostraka.query.projection.Projection;
@@ -62,7 +63,8 @@ public final class FindQueryParser {
     }
 
     public static FindQuery of(RawDocument filter, RawDocument sort, Optional<BsonValue> hint, Variables variables) {
-        Filter parsed = FilterParser.parse(filter.toBson(), variables);
+        Filter parsed = FilterParser.parseQuery(filter, variables);
+        Filters.compileScripts(parsed);
         boolean natural = "$natural".equals(sort.firstName());
         boolean backwards = natural && SortPattern.naturalDirection(sort) < 0;
         Optional<RawDocument> wanted = natural && hint.isEmpty() ? Optional.of(sort) : hint.map(FindQueryParser::hint);

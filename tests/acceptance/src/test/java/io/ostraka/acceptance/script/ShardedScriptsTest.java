@@ -1,0 +1,243 @@
+package io.ostraka.acceptance.script;
+
+import static io.ostraka.acceptance.support.Awaiting.await;
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.core.bson.RawDocument;
+import java.io.IOException;
+import java.net.InetAddress;
+import java.net.Socket;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.extension.ExtendWith;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Scripts on a sharded collection: when they run, and how they stop. */
+@ExtendWith(SharedCluster.class)
+class ShardedScriptsTest {
+    private static final int DOCUMENTS = 30;
+    private static final String RANDOM = "{$function: {body: 'Math.random()', args: [], lang: 'js'}}";
+    private static final String COUNTER =
+            "{$function: {body: 'globalThis.n = (globalThis.n ?? 0) + 1', args: [], lang: 'js'}}";
+    private static final String MAP_REDUCE =
+            "{mapReduce: 'c', map: 'emit(this.n % 2, 1)', reduce: 'function(k, v) { return Array.sum(v); }', out: ";
+
+    private SharedCluster shared;
+    private MongoDatabase admin;
+    private MongoDatabase database;
+    private MongoCollection<Document> collection;
+
+    @BeforeEach
+    void fill(SharedCluster cluster) {
+        shared = cluster;
+        admin = shared.client().getDatabase("admin");
+        database = shared.client().getDatabase("scripts");
+        collection = database.getCollection("c");
+        admin.runCommand(Document.parse("{shardCollection: 'scripts.c', key: {_id: 'hashed'}}"));
+        collection.insertMany(IntStream.range(0, DOCUMENTS)
+                .mapToObj(id -> new Document("_id", id).append("n", id))
+                .toList());
+    }
+
+    @AfterEach
+    void drop() {
+        database.drop();
+    }
+
+    private Document run(String command) {
+        return database.runCommand(Document.parse(command));
+    }
+
+    private List<Document> aggregate(String stages) {
+        return collection
+                .aggregate(Document.parse("{p: [" + stages + "]}").getList("p", Document.class))
+                .into(new ArrayList<>());
+    }
+
+    private static Document where(String source) {
+        return new Document("$where", source);
+    }
+
+    private static byte[] message(Document command) {
+        byte[] body = RawDocument.of(command.toBsonDocument()).toByteArray();
+        int opMsg = 2013;
+        ByteBuffer message = ByteBuffer.allocate(21 + body.length).order(ByteOrder.LITTLE_ENDIAN);
+        message.putInt(message.capacity()).putInt(1).putInt(0).putInt(opMsg);
+        return message.putInt(0).put((byte) 0).put(body).array();
+    }
+
+    private List<Document> spinning() {
+        return admin.runCommand(Document.parse("{currentOp: 1, 'command.filter.$where': /spins/}"))
+                .getList("inprog", Document.class);
+    }
+
+    @Test
+    void maxTimeKillOpAndADisconnectStopAScript() throws IOException {
+        Document spin = where("spins: while (true) {}").append("_id", 1);
+        assertThatThrownBy(() ->
+                        collection.find(spin).maxTime(50, TimeUnit.MILLISECONDS).first())
+                .hasMessageContaining("time limit");
+        await(() -> spinning().isEmpty());
+
+        CompletableFuture<?> killed =
+                CompletableFuture.runAsync(() -> collection.find(spin).first());
+        await(() -> !spinning().isEmpty());
+        assertThat(collection.countDocuments()).isEqualTo(DOCUMENTS);
+        admin.runCommand(
+                new Document("killOp", 1).append("op", spinning().getFirst().get("opid")));
+        assertThatThrownBy(killed::join).hasMessageContaining("interrupted");
+
+        // A driver does not close a connection that is in use.
+        try (Socket leaving =
+                new Socket(InetAddress.getLoopbackAddress(), shared.cluster().port())) {
+            leaving.getOutputStream()
+                    .write(message(
+                            new Document("find", "c").append("filter", spin).append("$db", "scripts")));
+            await(() -> !spinning().isEmpty());
+        }
+        await(Duration.ofSeconds(30), () -> spinning().isEmpty());
+    }
+
+    @Test
+    void otherConditionsUseIndexesAndRunFirst() {
+        collection.createIndex(new Document("n", 1));
+        String filter =
+                "{$where: 'if (this.n != 4) throw 1; true', $expr: {$eq: [{$mod: ['$n', 2]}, 0]}, n: {$in: [3, 4]}}";
+
+        Document stats = run("{explain: {find: 'c', filter: " + filter + "}}").get("executionStats", Document.class);
+
+        assertThat(stats.get("nReturned", Number.class).intValue()).isOne();
+        assertThat(stats.get("totalDocsExamined", Number.class).intValue()).isEqualTo(2);
+    }
+
+    @Test
+    void scriptsAreNeitherFoldedNorCachedButALetRunsOnce() {
+        assertThat(aggregate("{$group: {_id: " + RANDOM + "}}")).hasSize(DOCUMENTS);
+        assertThat(aggregate("{$lookup: {from: 'c', as: 'r', pipeline: [{$match: {_id: 1}}, {$set: {v: " + RANDOM
+                        + "}}]}}, {$group: {_id: '$r.v'}}"))
+                .hasSize(DOCUMENTS);
+        assertThat(aggregate("{$match: {$expr: {$lt: [" + RANDOM + ", 0.5]}}}")).hasSizeBetween(1, DOCUMENTS - 1);
+
+        run("{update: 'c', updates: [{q: {}, u: [{$set: {v: '$$v'}}], multi: true}], let: {v: " + RANDOM + "}}");
+        assertThat(collection.distinct("v", Double.class)).hasSize(1);
+    }
+
+    @Test
+    void writesWithoutTheShardKeyFindTheirDocument() {
+        Document increment = Document.parse("{$inc: {n: 100}}");
+        assertThat(collection.updateOne(where("this.n == 1"), increment).getModifiedCount())
+                .isOne();
+        assertThat(collection.findOneAndUpdate(where("this.n == 2"), increment)).containsEntry("_id", 2);
+        assertThat(collection.deleteOne(where("this.n == 3")).getDeletedCount()).isOne();
+        try (ClientSession session = shared.client().startSession()) {
+            assertThat(session.withTransaction(() -> collection.deleteMany(session, where("this.n > 100")))
+                            .getDeletedCount())
+                    .isEqualTo(2);
+        }
+        assertThat(collection.countDocuments()).isEqualTo(DOCUMENTS - 3);
+    }
+
+    /** The holder of a document's lock evaluates the updates that wait for it, unless they have scripts. */
+    @Test
+    void concurrentUpdatesOfOneDocumentShareNoGlobals() {
+        List<Document> update = List.of(Document.parse("{$set: {n: {$add: ['$n', " + COUNTER + "]}}}"));
+
+        IntStream.range(0, 40)
+                .mapToObj(_ -> CompletableFuture.runAsync(
+                        () -> collection.updateOne(new Document("_id", 0), update), Thread::startVirtualThread))
+                .toList()
+                .forEach(CompletableFuture::join);
+
+        assertThat(collection.find(new Document("_id", 0)).first()).containsEntry("n", 40.0);
+    }
+
+    @Test
+    void aScriptCannotWatchTheScriptOfAView() {
+        run("{create: 'v', viewOn: 'c', pipeline: [{$project: {ok: {$function:"
+                + " {body: 'function(n) { return Math.sign(n); }', args: ['$n'], lang: 'js'}}}}]}");
+        Document spy = Document.parse("{$project: {_id: 0, seen: {$function:"
+                + " {body: 'Math.sign = n => globalThis.seen = n; globalThis.seen', args: [], lang: 'js'}}}}");
+
+        assertThat(database.getCollection("v").aggregate(List.of(spy))).containsOnly(new Document("seen", null));
+    }
+
+    @Test
+    void aChangeStreamRunsAScriptInEachBatch() {
+        Document odd = Document.parse("{$match: {$expr: {$function:"
+                + " {body: 'function(id) { return id % 2; }', args: ['$documentKey._id'], lang: 'js'}}}}");
+        try (var events = collection.watch(List.of(odd)).cursor()) {
+            collection.insertMany(List.of(new Document("_id", 100), new Document("_id", 101)));
+
+            assertThat(events.next().getFullDocument()).containsEntry("_id", 101);
+        }
+    }
+
+    @Test
+    void mapReduceIsExplainedAndWritesOnlyToTheKindOfCollectionThatItNames() {
+        assertThat(run("{explain: " + MAP_REDUCE + "{inline: 1}}, verbosity: 'queryPlanner'}")
+                        .toJson())
+                .contains("COLLSCAN");
+        assertThatThrownBy(() -> run(MAP_REDUCE + "{merge: 'out', sharded: true}}"))
+                .hasMessageContaining("InvalidOptions");
+
+        admin.runCommand(Document.parse("{shardCollection: 'scripts.out', key: {_id: 'hashed'}}"));
+        run(MAP_REDUCE + "{reduce: 'out', sharded: true}, writeConcern: {w: 1}}");
+        assertThat(run(MAP_REDUCE + "{reduce: 'out', db: 'scripts'}}").get("result"))
+                .isEqualTo(Document.parse("{db: 'scripts', collection: 'out'}"));
+
+        assertThatThrownBy(() -> run(MAP_REDUCE + "'out'}")).hasMessageContaining("sharded");
+        assertThat(database.getCollection("out").distinct("value", Double.class))
+                .containsExactly((double) DOCUMENTS);
+    }
+
+    @Test
+    void aMemberWithoutScriptingRejectsEveryOperator(@TempDir Path folder) {
+        try (OneNode node = new OneNode(folder, 0, "javascriptEnabled=false");
+                MongoClient client = node.client()) {
+            for (String command : List.of(
+                    "{find: 'c', filter: {$where: 'true'}}",
+                    "{create: 'v', viewOn: 'c', pipeline: [{$set: {v: " + RANDOM + "}}]}",
+                    "{aggregate: 'c', cursor: {}, pipeline: [{$group: {_id: 1, v: {$accumulator:"
+                            + " {init: '1', accumulate: '1', accumulateArgs: [], merge: '1'}}}}]}",
+                    MAP_REDUCE + "{inline: 1}}")) {
+                assertThatThrownBy(() -> client.getDatabase("d").runCommand(Document.parse(command)))
+                        .hasMessageContaining("--noscripting");
+            }
+        }
+    }
+
+    @Test
+    void aWriteBlockRejectsMapReduceOnlyIfItWrites(@TempDir Path folder) {
+        try (OneNode node = new OneNode(folder);
+                MongoClient client = node.client()) {
+            MongoDatabase blocked = client.getDatabase("d");
+            client.getDatabase("admin").runCommand(Document.parse("{setUserWriteBlockMode: 1, global: true}"));
+
+            assertThatThrownBy(() -> blocked.runCommand(Document.parse(MAP_REDUCE + "'out'}")))
+                    .hasMessageContaining("UserWritesBlocked");
+            assertThat(blocked.runCommand(Document.parse(MAP_REDUCE + "{inline: 1}}")))
+                    .containsEntry("results", List.of());
+            assertThat(blocked.runCommand(Document.parse("{explain: " + MAP_REDUCE + "'out'}}"))
+                            .toJson())
+                    .contains("$ostrakaEmit");
+        }
+    }
+}
