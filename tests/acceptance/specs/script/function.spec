@@ -69,8 +69,7 @@ values
   { $function: { body: "function(x) { return (x.y, x[1].z, x); }", args: ["$o"], lang: "js" } } -> { y: 1, "2": 2, "1": { z: 3 } }
   { $function: { body: "function(x) { return x; }", args: [{ p: "$i", q: ["$i"], r: { s: "$i" } }], lang: "js" } } -> { p: 5, q: [5], r: { s: 5 } }
   { $function: { body: "function(x) { return x; }", args: [[{ p: "$i" }]], lang: "js" } } -> [{ p: 5 }]
-  differs Values in scripts
-  { $function: { body: "function(x) { return (x.z = 1, x); }", args: [{ p: "$i", q: ["$i"], r: { s: "$i" } }], lang: "js" } } -> { p: 5, q: [5], r: { s: 5 }, z: 1.0 }
+  { $function: { body: "function(x) { return (x.z = 1, x); }", args: [{ p: "$i", q: ["$i"], r: { s: "$i" } }], lang: "js" } } -> { p: 5, q: [5.0], r: { s: 5 }, z: 1.0 }
   { $function: { body: "function() { return 1; }", args: [], lang: "js" } } -> 1.0
   { $function: { body: "function() { return 1.5; }", args: [], lang: "js" } } -> 1.5
   { $function: { body: "function() { return 2147483648; }", args: [], lang: "js" } } -> 2147483648.0
@@ -248,3 +247,4 @@ values
   { $function: { body: "function(x) { return x; }", args: null, lang: "js" } } -> fails Location31266
   { $function: { body: "function(x) { return x; }", args: [], lang: "js", x: 1 } } -> null
   { $cond: [false, { $function: { body: "function() {", args: [], lang: "js" } }, 1] } -> 1
+  { $function: { body: "function(x) { return { a: x }; }", args: [{ y: ["$i"] }], lang: "js" } } -> { a: { y: [5.0] } }

@@ -2,6 +2,7 @@ package io.ostraka.script;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import java.util.Map;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -21,32 +22,42 @@ final class OriginalTypes {
 
     private OriginalTypes() {}
 
-    /** Takes ownership of {@code returned}. */
+    /** Keeps the order of the original's fields and, as in MongoDB, its ints. Takes ownership of {@code returned}. */
     static BsonDocument restore(BsonDocument returned, RawDocument original) {
         BsonDocument restored = new BsonDocument();
         for (RawCursor field = original.cursor(); field.next(); ) {
             BsonValue value = returned.remove(field.name());
             if (value != null) {
-                restored.put(field.name(), restoreField(value, field));
+                restored.put(field.name(), field.type() == BsonType.INT32 ? asInt(value) : value);
             }
         }
         restored.putAll(returned);
         return restored;
     }
 
-    private static BsonValue restoreField(BsonValue value, RawCursor original) {
-        // As in MongoDB, a field stays an int while the script assigns it whole numbers.
-        if (original.type() == BsonType.INT32
-                && value instanceof BsonDouble number
-                && number.equals(new BsonDouble(number.intValue()))) {
-            return new BsonInt32(number.intValue());
+    private static BsonValue asInt(BsonValue value) {
+        return value instanceof BsonDouble number && number.equals(new BsonDouble(number.intValue()))
+                ? new BsonInt32(number.intValue())
+                : value;
+    }
+
+    /** Whether a script has returned a document as it got it. */
+    static boolean isUnchanged(BsonDocument returned, RawDocument original) {
+        RawCursor field = original.cursor();
+        for (Map.Entry<String, BsonValue> each : returned.entrySet()) {
+            if (!field.next() || !field.name().equals(each.getKey()) || !isUnchanged(each.getValue(), field)) {
+                return false;
+            }
         }
-        return !original.isDocument() && isUnchanged(value, original) ? original.value() : value;
+        return !field.next();
     }
 
     private static boolean isUnchanged(BsonValue value, RawCursor original) {
+        if (original.isDocument()) {
+            return value.isDocument() && isUnchanged(value.asDocument(), original.document());
+        }
         if (!original.isArray() || !value.isArray()) {
-            return value.equals(asReturned(original.value()));
+            return value.equals(original.value()) || value.equals(asReturned(original.value()));
         }
         RawCursor element = original.document().cursor();
         for (BsonValue each : value.asArray()) {

@@ -109,7 +109,8 @@ final class ResultReader {
             fields.put(name(), value(depth + 1));
         }
         if (original != null) {
-            return OriginalTypes.restore(fields, original);
+            BsonDocument restored = OriginalTypes.restore(fields, original);
+            return depth == 0 && OriginalTypes.isUnchanged(restored, original) ? original.toBson() : restored;
         }
         if (depth > 0 || !fields.containsKey("_id")) {
             return fields;

@@ -43,7 +43,8 @@ final class ScriptFamily implements Family {
                         .append("k", new BsonInt32(shared.below(3)))
                         .append("v", GRAMMAR.generate("argument", shared)))
                 .toList();
-        String result = random.pick(RESULTS);
+        // MongoDB changes a regular expression that a script returns.
+        String result = "x instanceof RegExp ? [x.source, x.flags, x.test('A')] : (" + random.pick(RESULTS) + ")";
         String function = quoted("function(x) { return " + result + "; }");
         String ofField = "(x => " + result + ")(this.v)";
         BsonDocument command = switch (random.below(5)) {
