@@ -7,12 +7,15 @@ import static io.ostraka.acceptance.combination.Json.json;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
 /** The actions that split, merge and move chunks, by hand or through the balancer. */
 final class ChunkActions {
+    private static final Predicate<Turn> BLOCKED = turn -> turn.collection().blocksMigrations;
+
     private static final String ZONE = "zone";
 
     static final Action MOVE = new Action("move a chunk", 10, "moveChunk moveRange", SHARDED, ChunkActions::move);
@@ -22,7 +25,13 @@ final class ChunkActions {
             new Action("merge", 2, "mergeChunks mergeAllChunksOnShard", SHARDED, ChunkActions::merge),
             MOVE,
             new Action("clear a jumbo flag", 1, "clearJumboFlag", SHARDED, ChunkActions::clearJumboFlag),
-            new Action("block migrations", 1, "setAllowMigrations", SHARDED, ChunkActions::toggleMigrations),
+            new Action(
+                    "block migrations",
+                    1,
+                    "setAllowMigrations",
+                    SHARDED.and(BLOCKED.negate()),
+                    ChunkActions::toggleMigrations),
+            new Action("allow migrations", 4, "", SHARDED.and(BLOCKED), ChunkActions::toggleMigrations),
             new Action("defragment", 1, "configureCollectionBalancing", SHARDED, ChunkActions::defragment),
             new Action(
                     "balance a zone",
