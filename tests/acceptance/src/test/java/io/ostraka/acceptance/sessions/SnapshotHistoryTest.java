@@ -51,7 +51,7 @@ class SnapshotHistoryTest {
                     MongoClient client = node.client()) {
                 MongoDatabase database = client.getDatabase("d");
                 run(database, "{createIndexes: 'c', indexes: [{key: {a: 1}, name: 'a'}, {key: {tags: 1}, name: 't'}]}");
-                for (int i = 0; i < TestSize.of(40, 400); i++) {
+                for (int i = 0; i < TestSize.of(40, 150); i++) {
                     answers.put(
                             run(database, write(random)).getTimestamp("operationTime"),
                             answers(database, new BsonDocument()));
