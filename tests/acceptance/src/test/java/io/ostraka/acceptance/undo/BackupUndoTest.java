@@ -1,7 +1,9 @@
 package io.ostraka.acceptance.undo;
 
+import static io.ostraka.sync.client.Bsons.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.backup.ToolRun;
@@ -83,6 +85,47 @@ class BackupUndoTest {
                             / 1_000)
                     .isLessThanOrEqualTo(time.getTime());
             assertThat(config).containsKey("historyFrom");
+        }
+    }
+
+    /** Around a commit, the restored shards hold the transaction as prepared. */
+    @Test
+    void aTransactionAcrossShardsIsReadWholeOrNotAtAll() {
+        Path archive = directory.resolve("archive");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(2));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Database db = new Database(client, "d");
+            db.shardByTenant("c", 5);
+            BsonTimestamp commit;
+            try (var _ = ToolRun.follow(cluster.connectionString(), archive);
+                    var events = db.collection("c").watch().cursor();
+                    ClientSession session = client.startSession()) {
+                session.withTransaction(() ->
+                        db.collection("c").insertMany(session, List.of(doc("tenant", 1), doc("tenant", 7))));
+                commit = events.next().getClusterTime();
+                db.delete("c", "{}");
+            }
+            History.expire(cluster.shardConnectionString(1), db.now());
+
+            for (int documents = 0; documents <= 1; documents++) {
+                BsonTimestamp time = new BsonTimestamp(commit.getValue() - 1 + documents);
+                assertThat(new UndoRun(
+                                        cluster.connectionString(),
+                                        "--ns",
+                                        "d.c",
+                                        "--filter",
+                                        "{tenant: 7}",
+                                        "--time",
+                                        time,
+                                        "--backup",
+                                        archive,
+                                        "--dir",
+                                        directory.resolve("undo" + documents),
+                                        "--apply")
+                                .succeeds())
+                        .contains("Source: the backup", "Restoring shard0");
+                assertThat(db.contents("c")).hasSize(documents);
+            }
         }
     }
 

@@ -14,6 +14,7 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.sync.client.Failures;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -24,7 +25,6 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicIntegerArray;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Tag;
@@ -153,10 +153,18 @@ class TenantScenarioTest {
                         .contains("Source: the backup");
             }
             case KILLS -> {
-                String[] arguments = Stream.concat(Stream.of("undo", "--rate-limit", "0.5"), undo.arguments().stream())
-                        .toArray(String[]::new);
+                List<String> command = new ArrayList<>(List.of(
+                        Path.of(System.getProperty("java.home"), "bin", "java").toString(),
+                        "-Xmx256m",
+                        "-cp",
+                        ChildProcess.classPath(),
+                        "io.ostraka.server.cli.Main",
+                        "undo",
+                        "--rate-limit",
+                        "0.5"));
+                command.addAll(undo.arguments());
                 try (ChildProcess tool =
-                        ChildProcess.startInHeap(256, line -> line.contains(UndoRun.BEFORE_WRITING), arguments)) {
+                        ChildProcess.startCommand(command, line -> line.contains(UndoRun.BEFORE_WRITING))) {
                     Awaiting.await(() -> db.collection("c").countDocuments(doc("m.tenant", VICTIM, "n", 0)) > 0);
                     tool.kill();
                 }

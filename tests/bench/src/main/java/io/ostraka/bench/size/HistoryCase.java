@@ -2,6 +2,7 @@ package io.ostraka.bench.size;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.DeleteOneModel;
+import com.mongodb.client.model.InsertOneModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.WriteModel;
@@ -42,9 +43,10 @@ final class HistoryCase {
                 both.forEach(server -> server.collection("events").bulkWrite(writes(due, rate, events)));
             }
             long bytes = keeping.rocksdb("historyBytes");
+            long least = plain.rocksdb("historyBytes");
             SizeBench.print(
                     "%d s of history at %d writes a second take %.1f MB, %d bytes a write; 5 s take %.1f MB",
-                    seconds, rate, bytes / 1e6, bytes / ((long) seconds * rate), plain.rocksdb("historyBytes") / 1e6);
+                    seconds, rate, bytes / 1e6, Math.max(0, bytes - least) / ((long) seconds * rate), least / 1e6);
             SizeBench.print(
                     "A scan takes %.2f s at the oldest time, and %.2f s now",
                     scanSeconds(keeping, first), scanSeconds(keeping, now(keeping)));
