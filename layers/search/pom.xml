@@ -9,5 +9,12 @@
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
     <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-analysis-common</artifactId><version>${lucene.version}</version></dependency>
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-highlighter</artifactId><version>${lucene.version}</version></dependency>
+    <dependency><groupId>org.apache.lucene</groupId><artifactId>lucene-queries</artifactId><version>${lucene.version}</version></dependency>
+    <dependency>
+      <groupId>org.apache.lucene</groupId><artifactId>lucene-queryparser</artifactId><version>${lucene.version}</version>
+      <!-- The classic parser does not need it. -->
+      <exclusions><exclusion><groupId>org.apache.lucene</groupId><artifactId>lucene-sandbox</artifactId></exclusion></exclusions>
+    </dependency>
   </dependencies>
 </project>

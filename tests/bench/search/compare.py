@@ -8,18 +8,13 @@ import argparse
 import contextlib
 import os
 import re
-import shutil
-import subprocess
 import tempfile
-import time
 from pathlib import Path
 
 import numpy as np
-import psutil
-import psycopg
-import pymongo
 from bson.binary import Binary, BinaryVectorDtype
 from pgvector.psycopg import register_vector
+from servers import OstrakaServer, PostgresServer, clocks
 
 QUERIES = 1000
 LIMIT = 10
@@ -28,20 +23,12 @@ RECALLS = (0.95, 0.98, 0.99)
 WARM_UP_PASSES = 15
 
 
-class Ostraka:
+class Ostraka(OstrakaServer):
     name = "Ostraka"
 
     def __init__(self, options, directory, cleanup):
         self.arrays = options.arrays
-        self.log = directory / "server.log"
-        (directory / "data").mkdir()
-        arguments = ["mongod", "--port", str(options.port), "--dbpath", directory / "data", "--logpath", self.log]
-        # The heap is 40% of this memory: 1 GB.
-        self.process = psutil.Popen([options.launcher, *arguments], env={**os.environ, "OSTRAKA_MEMORY": "2560m"})
-        cleanup.callback(self.process.wait)
-        cleanup.callback(self.process.terminate)
-        client = cleanup.enter_context(pymongo.MongoClient("127.0.0.1", options.port, directConnection=True))
-        self.items = client.bench.items
+        super().__init__(options, directory, cleanup)
 
     def encode(self, vector):
         return vector.tolist() if self.arrays else Binary.from_vector(vector.tolist(), BinaryVectorDtype.FLOAT32)
@@ -53,10 +40,7 @@ class Ostraka:
     def build(self):
         field = {"type": "vector", "path": "embedding", "numDimensions": 384, "similarity": "cosine"}
         self.items.create_search_index({"name": "nearest", "type": "vectorSearch", "definition": {"fields": [field]}})
-        while (index := next(self.items.list_search_indexes()))["status"] != "READY":
-            if index["status"] == "FAILED":
-                raise RuntimeError(f"The index build failed: {index}")
-            time.sleep(0.2)
+        self.await_index()
 
     def describe(self):
         return "; ".join(re.findall(r'"status": ?"([^"]*vector incubator[^"]*)"', self.log.read_text(encoding="utf-8")))
@@ -68,36 +52,17 @@ class Ostraka:
             yield [document["_id"] for document in self.items.aggregate(pipeline)]
 
 
-class Postgres:
+class Postgres(PostgresServer):
     name = "pgvector"
 
     def __init__(self, options, directory, cleanup):
-        user = "nobody" if os.geteuid() == 0 else None  # PostgreSQL does not run as root.
-        if user:
-            shutil.chown(directory, user)
-
-        def run(program, *arguments):
-            command = [options.cache / "pg/bin" / program, "-D", directory, *arguments]
-            subprocess.run(command, user=user, cwd=directory, check=True, stdout=subprocess.DEVNULL)
-
-        port, cores = options.port + 1, os.cpu_count()
-        settings = (
-            f"-p {port} -k {directory} -c shared_buffers=1GB -c maintenance_work_mem=1GB -c max_wal_size=4GB "
-            f"-c max_worker_processes={cores + 8} -c max_parallel_workers={cores} "
-            f"-c max_parallel_maintenance_workers={cores} -c enable_seqscan=off -c jit=off "
-            "-c dynamic_shared_memory_type=sysv"  # A container's /dev/shm can be too small for a parallel build.
-        )
-        run("initdb", "-U", "postgres", "-A", "trust", "-E", "UTF8", "--no-sync")
-        run("pg_ctl", "-o", settings, "-l", directory / "server.log", "start")
-        cleanup.callback(run, "pg_ctl", "-m", "immediate", "stop")
-        self.process = psutil.Process(int((directory / "postmaster.pid").read_text(encoding="utf-8").split()[0]))
-        self.sql = cleanup.enter_context(psycopg.connect(host="127.0.0.1", port=port, user="postgres", autocommit=True))
+        super().__init__(options, directory, cleanup)
         # pgvector reports here if the graph outgrows maintenance_work_mem.
         self.sql.add_notice_handler(lambda notice: print("pgvector:", notice.message_primary))
         self.sql.execute("CREATE EXTENSION vector")
         register_vector(self.sql)
         self.sql.execute("CREATE TABLE items (id int PRIMARY KEY, embedding vector(384))")
-        self.sql.execute(f"ALTER TABLE items SET (parallel_workers = {max(1, cores - 1)})")  # The leader builds too.
+        self.sql.execute(f"ALTER TABLE items SET (parallel_workers = {max(1, os.cpu_count() - 1)})")  # The leader builds too.
 
     def encode(self, vector):
         return vector
@@ -121,15 +86,6 @@ class Postgres:
         statement = f"SELECT id FROM items ORDER BY embedding <#> %b LIMIT {LIMIT}"
         for query in queries:
             yield [row[0] for row in self.sql.execute(statement, [query], prepare=True, binary=True).fetchall()]
-
-
-def clocks(server):
-    """Returns the wall time, and the CPU time of the server with its running and finished children."""
-    cpu = 0
-    for process in [server.process, *server.process.children()]:
-        with contextlib.suppress(psutil.NoSuchProcess):
-            cpu += sum(process.cpu_times()[:4])
-    return np.array([time.perf_counter(), cpu])
 
 
 def measure(servers, vectors, queries, rounds):

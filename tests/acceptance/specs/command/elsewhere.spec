@@ -2,7 +2,7 @@
 given things
   { _id: 1 }
 when { aggregate: "things", pipeline: [{ $searchMeta: { text: { query: "a", path: "b" } } }], cursor: {} }
-fails SearchNotEnabled
+fails IndexNotFound
 differs Features of later versions
 when { aggregate: "things", pipeline: [{ $rankFusion: { input: { pipelines: { a: [{ $sort: { _id: 1 } }] } } } }], cursor: {} }
 docs

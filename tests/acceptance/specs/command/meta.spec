@@ -33,7 +33,7 @@ when { find: "things", filter: { _id: 1 }, projection: { known: { $gt: [{ $meta:
 docs
   { _id: 1, known: true }
 differs $meta
-when { find: "things", projection: { x: { $meta: "searchHighlights" } } }
+when { find: "things", projection: { x: { $meta: "searchScoreDetails" } } }
 fails Location17308
 when { find: "things", sort: { x: { $meta: "indexKey" } } }
 fails Location31138

@@ -1,11 +1,18 @@
 package io.ostraka.search;
 
 import io.ostraka.query.search.AnalyzerName;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import org.apache.lucene.analysis.Analyzer;
+import org.apache.lucene.analysis.AnalyzerWrapper;
 import org.apache.lucene.analysis.DelegatingAnalyzerWrapper;
 import org.apache.lucene.analysis.FilteringTokenFilter;
+import org.apache.lucene.analysis.TokenFilter;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.ar.ArabicAnalyzer;
 import org.apache.lucene.analysis.bg.BulgarianAnalyzer;
@@ -36,6 +43,7 @@ import org.apache.lucene.analysis.id.IndonesianAnalyzer;
 import org.apache.lucene.analysis.it.ItalianAnalyzer;
 import org.apache.lucene.analysis.lt.LithuanianAnalyzer;
 import org.apache.lucene.analysis.lv.LatvianAnalyzer;
+import org.apache.lucene.analysis.miscellaneous.LengthFilter;
 import org.apache.lucene.analysis.nl.DutchAnalyzer;
 import org.apache.lucene.analysis.no.NorwegianAnalyzer;
 import org.apache.lucene.analysis.pt.PortugueseAnalyzer;
@@ -45,15 +53,16 @@ import org.apache.lucene.analysis.standard.StandardAnalyzer;
 import org.apache.lucene.analysis.sv.SwedishAnalyzer;
 import org.apache.lucene.analysis.th.ThaiAnalyzer;
 import org.apache.lucene.analysis.tokenattributes.CharTermAttribute;
+import org.apache.lucene.analysis.tokenattributes.PositionIncrementAttribute;
 import org.apache.lucene.analysis.tr.TurkishAnalyzer;
 import org.apache.lucene.index.IndexWriter;
 import org.jspecify.annotations.NullMarked;
 
-/** Splits text into terms. Each term starts with its path, so that several paths can share a Lucene field. Thread-safe. */
+/** Splits text into terms. Thread-safe. */
 @NullMarked
 final class Analyzers {
-    /** Longer terms are left out, since Lucene would reject their documents. */
-    private static final int MAX_TERM_CHARS = IndexWriter.MAX_TERM_LENGTH / 3;
+    /** Longer terms are left out, since Lucene would reject their documents. This leaves room for a prefix. */
+    private static final int MAX_TERM_CHARS = (IndexWriter.MAX_TERM_LENGTH - 64) / 3;
 
     /** Keeps a phrase from matching across the elements of an array. */
     private static final int ELEMENT_GAP = 100;
@@ -64,7 +73,7 @@ final class Analyzers {
     static final Analyzer OF_WRITER = new DelegatingAnalyzerWrapper(Analyzer.GLOBAL_REUSE_STRATEGY) {
         @Override
         protected Analyzer getWrappedAnalyzer(String field) {
-            return LOADED.computeIfAbsent(AnalyzerName.KEYWORD, Analyzers::create);
+            return of(AnalyzerName.KEYWORD);
         }
 
         @Override
@@ -75,28 +84,80 @@ final class Analyzers {
 
     private Analyzers() {}
 
-    static String prefix(String path) {
-        return path + '\0';
+    static Analyzer of(AnalyzerName name) {
+        return LOADED.computeIfAbsent(name, Analyzers::create);
     }
 
     /** The caller must close the stream before this thread opens another. */
-    static TokenStream tokens(AnalyzerName analyzer, String path, String text) {
-        char[] prefix = prefix(path).toCharArray();
-        return new FilteringTokenFilter(
-                LOADED.computeIfAbsent(analyzer, Analyzers::create).tokenStream("", text)) {
-            private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
+    static TokenStream tokens(AnalyzerName analyzer, String text) {
+        return of(analyzer).tokenStream("", text);
+    }
+
+    static Analyzer filtered(AnalyzerName base, UnaryOperator<TokenStream> filter) {
+        return new AnalyzerWrapper(Analyzer.GLOBAL_REUSE_STRATEGY) {
+            @Override
+            protected Analyzer getWrappedAnalyzer(String field) {
+                return of(base);
+            }
 
             @Override
-            protected boolean accept() {
-                int length = prefix.length + term.length();
-                if (length > MAX_TERM_CHARS) {
-                    return false;
-                }
-                char[] buffer = term.resizeBuffer(length);
-                System.arraycopy(buffer, 0, buffer, prefix.length, term.length());
-                System.arraycopy(prefix, 0, buffer, 0, prefix.length);
-                term.setLength(length);
-                return true;
+            protected TokenStreamComponents wrapComponents(String field, TokenStreamComponents components) {
+                return new TokenStreamComponents(components.getSource(), filter.apply(components.getTokenStream()));
+            }
+        };
+    }
+
+    /** Reads and closes a stream. */
+    static List<String> terms(TokenStream tokens) {
+        List<String> terms = new ArrayList<>();
+        try (tokens) {
+            CharTermAttribute term = tokens.addAttribute(CharTermAttribute.class);
+            tokens.reset();
+            while (tokens.incrementToken()) {
+                terms.add(term.toString());
+            }
+            tokens.end();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return terms;
+    }
+
+    static TokenStream indexable(TokenStream words) {
+        return new LengthFilter(words, 0, MAX_TERM_CHARS);
+    }
+
+    static TokenStream prefixed(String prefix, TokenStream words) {
+        return prefix.isEmpty()
+                ? words
+                : new FilteringTokenFilter(words) {
+                    private final CharTermAttribute term = addAttribute(CharTermAttribute.class);
+
+                    @Override
+                    protected boolean accept() {
+                        String word = term.toString();
+                        term.setEmpty().append(prefix).append(word);
+                        return true;
+                    }
+                };
+    }
+
+    /** Closes the gaps that stop words have left. */
+    static TokenStream withoutGaps(TokenStream words) {
+        return new TokenFilter(words) {
+            private final PositionIncrementAttribute increment = addAttribute(PositionIncrementAttribute.class);
+
+            @Override
+            public final boolean incrementToken() throws IOException {
+                boolean found = input.incrementToken();
+                increment.setPositionIncrement(1);
+                return found;
+            }
+
+            @Override
+            public void end() throws IOException {
+                super.end();
+                increment.setPositionIncrement(0);
             }
         };
     }
@@ -110,7 +171,7 @@ final class Analyzers {
             case BRAZILIAN -> new BrazilianAnalyzer();
             case BULGARIAN -> new BulgarianAnalyzer();
             case CATALAN -> new CatalanAnalyzer();
-            case CJK -> new CJKAnalyzer();
+            case CJK, CHINESE, JAPANESE, KOREAN -> new CJKAnalyzer();
             case CZECH -> new CzechAnalyzer();
             case DANISH -> new DanishAnalyzer();
             case DUTCH -> new DutchAnalyzer();

@@ -21,7 +21,8 @@ final class DocumentBudget {
         private static final long serialVersionUID = 1;
     }
 
-    private static final long MAX_BYTES = 48 << 20;
+    static final long MAX_BYTES = 48 << 20;
+
     private static final int FIELD_BYTES = 160;
     private static final int WORD_BYTES = 64;
     private static final int POSITION_BYTES = 2;
@@ -41,25 +42,27 @@ final class DocumentBudget {
         charge(FIELD_BYTES + 2L * length);
     }
 
-    /** Returns a stream that charges its words. */
-    TokenStream charging(TokenStream words) {
+    /** Returns a stream that charges its words, each together with its path. */
+    TokenStream charging(TokenStream words, String path) {
+        int seed = path.hashCode();
         return new FilteringTokenFilter(words) {
             private final TermToBytesRefAttribute term = getAttribute(TermToBytesRefAttribute.class);
 
             @Override
             protected boolean accept() {
                 BytesRef word = term.getBytesRef();
+                long length = (long) path.length() + word.length;
                 charge(
-                        used < SMALL_BYTES || isNew(word)
-                                ? WORD_BYTES + word.length
-                                : POSITION_BYTES + word.length / REPEAT_DIVISOR);
+                        used < SMALL_BYTES || isNew(word, seed)
+                                ? WORD_BYTES + length
+                                : POSITION_BYTES + length / REPEAT_DIVISOR);
                 return true;
             }
         };
     }
 
-    private boolean isNew(BytesRef word) {
-        int hash = StringHelper.murmurhash3_x86_32(word, 0) & HASH_MASK;
+    private boolean isNew(BytesRef word, int seed) {
+        int hash = StringHelper.murmurhash3_x86_32(word, seed) & HASH_MASK;
         boolean seen = wordHashes.get(hash);
         wordHashes.set(hash);
         return !seen;

@@ -9,19 +9,23 @@ import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.search.Mappings;
+import io.ostraka.query.search.SearchIndexSpec;
 import java.io.Closeable;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.Base64;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.HexFormat;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.LongSupplier;
 import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.IndexNotFoundException;
 import org.apache.lucene.index.IndexWriter;
-import org.apache.lucene.index.IndexWriterConfig;
 import org.apache.lucene.index.LeafReaderContext;
+import org.apache.lucene.index.SegmentInfos;
 import org.apache.lucene.store.Directory;
 import org.apache.lucene.store.MMapDirectory;
 import org.apache.lucene.store.NRTCachingDirectory;
@@ -42,21 +46,23 @@ final class IndexFeeder implements Closeable {
     private static final Logger LOG = LoggerFactory.getLogger(IndexFeeder.class);
     private static final int STEP_BYTES = 16 << 20;
 
-    /** The JVM indexes one larger document at a time, since each can take its whole {@link DocumentBudget}. */
-    private static final int LARGE_DOCUMENT_BYTES = 256 << 10;
+    // The entries of a commit, beside its checkpoint.
+    private static final String DEFINITION = "definition";
+    private static final String DYNAMIC_FIELDS = "dynamicFields";
 
-    static final Object LARGE_DOCUMENTS = new Object();
-
-    private final Mappings mappings;
+    private final SearchIndexSpec spec;
+    private final RecordWriter records;
     private final Directory directory;
     private final IndexWriter writer;
     private volatile IndexCheckpoint checkpoint;
     private @Nullable IndexCheckpoint committed;
 
     /** Continues from the last commit if it is intact, and otherwise starts an empty index at {@code fresh}. */
-    IndexFeeder(Path path, Mappings mappings, IndexCheckpoint fresh, LongSupplier spareBytes) throws IOException {
-        this.mappings = mappings;
-        committed = verify(path).orElse(null);
+    IndexFeeder(Path path, SearchIndexSpec spec, Mappings mappings, IndexCheckpoint fresh, LongSupplier spareBytes)
+            throws IOException {
+        this.spec = spec;
+        Map<String, String> stored = verify(path);
+        committed = IndexCheckpoint.parse(stored).orElse(null);
         if (committed == null) {
             Directories.delete(path);
         }
@@ -65,13 +71,11 @@ final class IndexFeeder implements Closeable {
         directory = new NRTCachingDirectory(open(path), 0.25, 1);
         writer = new IndexWriter(
                 directory,
-                new IndexWriterConfig(Analyzers.OF_WRITER)
-                        .setCodec(new SearchCodec(mappings))
-                        .setCommitOnClose(false)
-                        .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS)
-                        .setMaxFullFlushMergeWaitMillis(0)
+                RecordWriter.config(mappings)
                         .setMergePolicy(new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes))
                         .setMergeScheduler(new SearchMergeScheduler()));
+        records = new RecordWriter(
+                writer, new DynamicFields(mappings, committed == null ? "" : stored.getOrDefault(DYNAMIC_FIELDS, "")));
     }
 
     /** The member already locks its data directory. */
@@ -79,15 +83,30 @@ final class IndexFeeder implements Closeable {
         return new MMapDirectory(path, NoLockFactory.INSTANCE);
     }
 
-    private static Optional<IndexCheckpoint> verify(Path path) {
+    /** Returns the definition of the finished index in a directory, if this version can read it. */
+    static Optional<SearchIndexSpec> builtDefinition(Path path) {
+        try (Directory files = open(path)) {
+            Map<String, String> stored = SegmentInfos.readLatestCommit(files).getUserData();
+            return IndexCheckpoint.parse(stored)
+                    .filter(IndexCheckpoint::built)
+                    .map(_ -> SearchIndexSpec.of(
+                            RawDocument.of(Base64.getDecoder().decode(stored.get(DEFINITION)))
+                                    .toBson()));
+        } catch (IOException | RuntimeException _) {
+            return Optional.empty(); // The directory is deleted later, like any other that no index uses.
+        }
+    }
+
+    /** Returns the data of the last commit, which is empty if the index is missing or damaged. */
+    private static Map<String, String> verify(Path path) {
         try (Directory files = open(path);
                 DirectoryReader reader = DirectoryReader.open(files)) {
             for (LeafReaderContext segment : reader.leaves()) {
                 segment.reader().checkIntegrity();
             }
-            return IndexCheckpoint.parse(reader.getIndexCommit().getUserData());
+            return reader.getIndexCommit().getUserData();
         } catch (IndexNotFoundException _) {
-            return Optional.empty();
+            return Map.of();
         } catch (IOException | RuntimeException e) {
             LogEvent.log(
                     LOG.atWarn(),
@@ -95,8 +114,17 @@ final class IndexFeeder implements Closeable {
                     "The search index in {directory} is unreadable and will be rebuilt",
                     path,
                     e);
-            return Optional.empty();
+            return Map.of();
         }
+    }
+
+    DynamicFields fields() {
+        return records.fields();
+    }
+
+    /** Whether the build has finished, but a restart would repeat a part of it. */
+    boolean isBuildUncommitted() {
+        return checkpoint.built() && (committed == null || !committed.built());
     }
 
     IndexCheckpoint checkpoint() {
@@ -120,7 +148,7 @@ final class IndexFeeder implements Closeable {
                     Optional<RawDocument> document =
                             snapshot.stored(collection).locate(number).flatMap(id -> snapshot.document(collection, id));
                     if (document.isPresent()) {
-                        put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
+                        records.put(number, IndexFields.shardKey(collection, tag, document.get()), document.get());
                         bytes += document.get().size();
                     } else {
                         writer.deleteDocuments(IndexFields.number(number));
@@ -144,44 +172,26 @@ final class IndexFeeder implements Closeable {
             return false;
         }
         RecordSpan rest = RecordSpan.all(collection).fromPosition(HexFormat.of().parseHex(checkpoint.scanFrom()));
-        try (RecordCursor records = snapshot.stored(collection).bulkScan(rest)) {
-            boolean found = records.next();
+        try (RecordCursor cursor = snapshot.stored(collection).bulkScan(rest)) {
+            boolean found = cursor.next();
             int count = 0;
             for (long bytes = 0;
                     found && count < SearchMergePolicy.FLUSH_DOCUMENTS && bytes < STEP_BYTES;
-                    found = records.next()) {
-                RawDocument document = records.document();
-                long number = records.id().number();
+                    found = cursor.next()) {
+                RawDocument document = cursor.document();
+                long number = cursor.id().number();
                 BytesRef key = IndexFields.shardKey(collection, tag, document);
                 if (checkpoint.built()) {
                     writer.updateBinaryDocValue(IndexFields.number(number), IndexFields.SHARD_KEY, key);
                 } else {
-                    put(number, key, document);
+                    records.put(number, key, document);
                 }
                 bytes += document.size();
                 count++;
             }
-            checkpoint = checkpoint.afterScanning(count, found ? records.position() : new byte[0], snapshot);
+            checkpoint = checkpoint.afterScanning(count, found ? cursor.position() : new byte[0], snapshot);
         }
         return true;
-    }
-
-    private void put(long number, BytesRef shardKey, RawDocument document) throws IOException {
-        if (document.size() <= LARGE_DOCUMENT_BYTES) {
-            write(number, shardKey, document);
-            return;
-        }
-        synchronized (LARGE_DOCUMENTS) {
-            write(number, shardKey, document);
-        }
-    }
-
-    private void write(long number, BytesRef shardKey, RawDocument document) throws IOException {
-        try {
-            writer.updateDocument(IndexFields.number(number), DocumentMapper.map(mappings, number, shardKey, document));
-        } catch (DocumentBudget.ExceededException _) {
-            writer.updateDocument(IndexFields.number(number), DocumentMapper.oversized(mappings, number, shardKey));
-        }
     }
 
     /** Flushes, and returns a reader unless {@code previous} is still current. */
@@ -197,7 +207,13 @@ final class IndexFeeder implements Closeable {
 
     void commit() throws IOException {
         if (!checkpoint.equals(committed) || writer.hasUncommittedChanges()) {
-            writer.setLiveCommitData(checkpoint.toCommitData().entrySet());
+            Map<String, String> data = new HashMap<>(checkpoint.toCommitData());
+            data.put(
+                    DEFINITION,
+                    Base64.getEncoder()
+                            .encodeToString(RawDocument.of(spec.toBson()).toByteArray()));
+            data.put(DYNAMIC_FIELDS, fields().toStored());
+            writer.setLiveCommitData(data.entrySet());
             writer.commit();
             committed = checkpoint;
         }

@@ -4,13 +4,17 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.search.Mappings;
+import io.ostraka.query.value.Values;
 import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Optional;
 import java.util.UUID;
+import org.apache.lucene.analysis.CharacterUtils;
 import org.apache.lucene.index.Term;
 import org.apache.lucene.util.BytesRef;
 import org.apache.lucene.util.Version;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 /** The fields and terms of the Lucene documents. A change needs a new {@link #VERSION}, which rebuilds all indexes. */
 @NullMarked
 final class IndexFields {
-    static final String VERSION = "1/" + Version.LATEST;
+    static final String VERSION = "2/" + Version.LATEST;
 
     /** The record's number, as a term and as a doc value. */
     static final String NUMBER = "number";
+
+    /** The {@code _id}, which breaks ties in a sort. */
+    static final String ID = "id";
 
     /** The shard key, after a tag that identifies its pattern. */
     static final String SHARD_KEY = "shardKey";
@@ -29,15 +36,25 @@ final class IndexFields {
     /** A term for each path that is present. */
     static final String PATHS = "paths";
 
-    /** A term for each exact value: its path, then its KeyString. */
-    static final String VALUES = "values";
+    /** A term for each path whose values are in the {@link OverflowFields}. */
+    static final String OVERFLOW_PATHS = "overflowPaths";
 
     static final Term MALFORMED = new Term("malformed", "vector");
     static final Term OVERSIZED = new Term("malformed", "size");
-    static final String VECTOR_PREFIX = "vector:";
+    static final Term OVER_FIELD_LIMIT = new Term("malformed", "fields");
 
-    /** Each field costs memory, and documents can have any number of paths. Paths that share a field share only BM25 lengths. */
-    private static final int DYNAMIC_TEXT_FIELDS = 509;
+    // Each of the following prefixes precedes a path.
+    static final String TEXT = "text:";
+    static final String MULTI = "multi:";
+    static final String AUTOCOMPLETE = "autocomplete:";
+    static final String VECTOR = "vector:";
+    static final String POINT = "point:";
+
+    /** Exact values as KeyStrings: terms to match them, and doc values to sort and count them. */
+    static final String VALUE = "value:";
+
+    /** The strings of a {@code stringFacet}, which no normalizer changes. */
+    static final String FACET = "facet:";
 
     /** A longer term ends in a hash, which preserves equality. */
     private static final int MAX_TERM_BYTES = 32_000;
@@ -50,27 +67,51 @@ final class IndexFields {
                 new BytesRef(ByteBuffer.allocate(Long.BYTES).putLong(number).array()));
     }
 
-    static String text(Mappings mappings, String path) {
-        return mappings.isDeclared(path)
-                ? "text:" + path
-                : "dynamic:" + Math.floorMod(path.hashCode(), DYNAMIC_TEXT_FIELDS);
+    /** No path contains a zero byte. */
+    static String multi(String path, String name) {
+        return MULTI + path + '\0' + name;
+    }
+
+    /** Returns the field that has a path's numbers or dates as doubles, for {@code near}. */
+    static String magnitude(String path, BsonValue value) {
+        return (value.isDateTime() ? "date:" : "double:") + path;
+    }
+
+    static double magnitudeOf(BsonValue value) {
+        return value.isDateTime() ? value.asDateTime().getValue() : Values.toDouble(value);
     }
 
     static BytesRef path(String path) {
-        return term(path.getBytes(StandardCharsets.UTF_8), new byte[0]);
+        return term(path.getBytes(StandardCharsets.UTF_8));
     }
 
-    static BytesRef value(String path, BsonValue value) {
-        return term(
-                Analyzers.prefix(path).getBytes(StandardCharsets.UTF_8),
-                KeyString.of(value).bytes());
+    static BytesRef value(BsonValue value) {
+        return term(KeyString.of(value).bytes());
     }
 
-    private static BytesRef term(byte[] start, byte[] end) {
-        byte[] term = ByteBuffer.allocate(start.length + end.length)
-                .put(start)
-                .put(end)
-                .array();
+    /** Applies a path's normalizer to an indexed value or to an operand. */
+    static BsonValue normalized(Mappings.PathMapping mapping, BsonValue value) {
+        if (!mapping.lowercase() || !value.isString()) {
+            return value;
+        }
+        char[] chars = value.asString().getValue().toCharArray();
+        CharacterUtils.toLowerCase(chars, 0, chars.length);
+        return new BsonString(new String(chars));
+    }
+
+    /** Reverses {@link #value} for a string that was short enough to be kept whole. */
+    static Optional<BsonValue> decodeString(BytesRef term) {
+        return term.length > MAX_TERM_BYTES
+                ? Optional.empty()
+                : Optional.of(
+                        new KeyString(bytesOf(term), new byte[0]).decode(false).getFirst());
+    }
+
+    static byte[] bytesOf(BytesRef term) {
+        return Arrays.copyOfRange(term.bytes, term.offset, term.offset + term.length);
+    }
+
+    private static BytesRef term(byte[] term) {
         return new BytesRef(
                 term.length <= MAX_TERM_BYTES
                         ? term

@@ -79,9 +79,7 @@ final class IndexMaintainer implements AutoCloseable {
         Optional<SearchIndex> latest = find(ident, spec);
         return latest.filter(SearchIndex::isReady)
                 .or(() -> of(ident)
-                        .filter(index -> index.spec.name().equals(spec.name())
-                                && index.spec.version() < spec.version()
-                                && index.isQueryable())
+                        .filter(index -> index.spec.precedes(spec) && index.isQueryable())
                         .findFirst())
                 .or(() -> latest.filter(SearchIndex::isQueryable));
     }
@@ -123,8 +121,11 @@ final class IndexMaintainer implements AutoCloseable {
             int ident = collection.ident();
             Set<SearchIndex> indexes = new LinkedHashSet<>();
             for (SearchIndexSpec spec : collection.parsedOptions().searchIndexes()) {
-                indexes.add(find(ident, spec).orElseGet(() -> new SearchIndex(parts, ident, spec, progress)));
-                serving(ident, spec).ifPresent(indexes::add);
+                Optional<SearchIndex> latest = find(ident, spec);
+                if (latest.filter(SearchIndex::isReady).isEmpty()) {
+                    predecessor(ident, spec, latest.isEmpty()).ifPresent(indexes::add);
+                }
+                indexes.add(latest.orElseGet(() -> new SearchIndex(parts, ident, spec, progress)));
             }
             wanted.put(ident, List.copyOf(indexes));
             unused.removeAll(indexes);
@@ -135,6 +136,30 @@ final class IndexMaintainer implements AutoCloseable {
         for (SearchIndex index : unused) {
             index.close(false);
             dropped.add(index.path);
+        }
+    }
+
+    /** Returns the earlier definition that answers searches, or will once it is open. After a restart, only its files are left. */
+    private Optional<SearchIndex> predecessor(int ident, SearchIndexSpec spec, boolean checkFiles) {
+        List<SearchIndex> earlier =
+                of(ident).filter(index -> index.spec.precedes(spec)).toList();
+        return serving(ident, spec)
+                .filter(earlier::contains)
+                .or(() -> earlier.stream().filter(SearchIndex::isOpening).findFirst())
+                .or(() -> checkFiles && earlier.isEmpty() && spec.version() > 0
+                        ? storedDefinitions(ident)
+                                .filter(stored -> stored.precedes(spec))
+                                .max(Comparator.comparingInt(SearchIndexSpec::version))
+                                .map(stored -> new SearchIndex(parts, ident, stored, progress))
+                        : Optional.empty());
+    }
+
+    private Stream<SearchIndexSpec> storedDefinitions(int ident) {
+        try {
+            return Directories.list(parts.directory(), ident + "-[0-9a-f]+").stream()
+                    .flatMap(directory -> IndexFeeder.builtDefinition(directory).stream());
+        } catch (IOException _) {
+            return Stream.empty(); // This member has not had a search index.
         }
     }
 

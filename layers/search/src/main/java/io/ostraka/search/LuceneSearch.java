@@ -9,12 +9,14 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.SearchService;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchQuery;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -29,6 +31,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
 
     private final SearchParts parts;
     private final IndexMaintainer indexes;
+    private final Synonyms synonyms;
     private final boolean hadFiles;
 
     private record Opened(SearchIndex index, SearchSnapshot snapshot) {}
@@ -36,6 +39,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     public LuceneSearch(SearchParts parts) {
         this.parts = parts;
         indexes = new IndexMaintainer(parts);
+        synonyms = new Synonyms(parts);
         hadFiles = Files.exists(parts.directory());
     }
 
@@ -48,17 +52,23 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     }
 
     @Override
-    public DocumentStream search(ReadableCollection routed, SearchQuery query, RunContext context) {
+    public DocumentStream search(
+            ReadableCollection routed, Optional<Snapshot> past, SearchQuery query, RunContext context) {
         Opened opened = open(routed, query.index(), false, context.interruption());
         try {
             SearchResults results = new SearchResults(
                     opened.index(),
                     opened.snapshot(),
+                    past,
                     current(routed, opened.snapshot().data.catalog()).withOwnership(routed.ownership()),
                     query,
+                    synonyms,
                     context);
             context.interruption().began(results);
             return results;
+        } catch (IOException e) {
+            opened.snapshot().close();
+            throw opened.index().fail(e);
         } catch (RuntimeException e) {
             opened.snapshot().close();
             throw e;
@@ -147,8 +157,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
             indexes.wake();
         }
         return index.map(found -> found.status(collection, queryable))
-                .orElseGet(
-                        () -> new SearchIndexStatus(SearchIndexStatus.Phase.PENDING, queryable, 0, 0, 0, 0, 0, 0, ""));
+                .orElseGet(() -> SearchIndexStatus.empty(SearchIndexStatus.Phase.PENDING, queryable, ""));
     }
 
     @Override

@@ -1,109 +1,71 @@
 package io.ostraka.search;
 
 import io.ostraka.core.placement.KeyRanges;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.Snapshot;
 import java.io.IOException;
-import java.util.ArrayList;
 import java.util.Collections;
-import java.util.List;
 import java.util.Map;
 import java.util.WeakHashMap;
 import org.apache.lucene.index.BinaryDocValues;
-import org.apache.lucene.index.DirectoryReader;
 import org.apache.lucene.index.DocValues;
-import org.apache.lucene.index.FilterLeafReader;
 import org.apache.lucene.index.IndexReader;
-import org.apache.lucene.index.LeafReader;
-import org.apache.lucene.index.LeafReaderContext;
-import org.apache.lucene.index.MultiReader;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.DocIdSetIterator;
-import org.apache.lucene.util.Bits;
 import org.apache.lucene.util.FixedBitSet;
 import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
 
-/**
- * Hides orphans from Lucene as if they were deleted, so that they displace no candidates. It misses the documents that were indexed
- * under another shard key, which {@link SearchResults} drops instead. Thread-safe.
- */
+/** Finds the orphans of a segment by the shard keys that it stores. Thread-safe. */
 @NullMarked
 final class OrphanFilter {
-    private record Cached(long keyTag, KeyRanges owned, long fieldGeneration, FixedBitSet orphans) {}
+    /**
+     * The orphans of one segment.
+     *
+     * @param complete false if the segment has documents that were indexed under another shard key, which may be orphans too
+     */
+    record Orphans(FixedBitSet documents, boolean complete) {}
+
+    private record Cached(long keyTag, KeyRanges owned, long fieldGeneration, Orphans orphans) {}
 
     /** One bit for each document of an open segment. */
     private final Map<IndexReader.CacheKey, Cached> cache = Collections.synchronizedMap(new WeakHashMap<>());
 
-    /** Returns a reader of the ranges that {@code collection} owns. It needs no closing. */
-    IndexReader hide(DirectoryReader reader, ReadableCollection collection, Snapshot snapshot) throws IOException {
-        if (collection.ownership().isEmpty() || snapshot.totals(collection).unowned() == 0) {
-            return reader;
-        }
-        long tag = IndexFields.keyTag(collection);
-        List<LeafReader> segments = new ArrayList<>();
-        for (LeafReaderContext segment : reader.leaves()) {
-            segments.add(new OwnedSegment(
-                    segment.reader(),
-                    orphans(segment.reader(), tag, collection.ownership().get().owned())));
-        }
-        return new MultiReader(segments.toArray(LeafReader[]::new));
+    /** Whether a snapshot can have documents outside the ranges that a request was routed for, such as those of a new chunk. */
+    static boolean isNeeded(ReadableCollection routed, Snapshot snapshot) {
+        return routed.ownership().isPresent()
+                && (snapshot.totals(routed).unowned() != 0
+                        || !snapshot.catalog()
+                                .byIdent(routed.ident())
+                                .flatMap(CollectionEntry::ownership)
+                                .map(Ownership::owned)
+                                .equals(routed.ownership().map(Ownership::owned)));
     }
 
-    private FixedBitSet orphans(LeafReader segment, long tag, KeyRanges owned) throws IOException {
+    Orphans in(SegmentReader segment, long keyTag, KeyRanges owned) throws IOException {
         IndexReader.CacheKey id = segment.getCoreCacheHelper().getKey();
-        long generation = ((SegmentReader) segment).getSegmentInfo().getDocValuesGen();
+        long generation = segment.getSegmentInfo().getDocValuesGen();
         Cached known = cache.get(id);
         if (known != null
-                && known.keyTag() == tag
+                && known.keyTag() == keyTag
                 && known.fieldGeneration() == generation
                 && known.owned().equals(owned)) {
             return known.orphans();
         }
-        FixedBitSet orphans = new FixedBitSet(segment.maxDoc());
+        FixedBitSet documents = new FixedBitSet(segment.maxDoc());
+        boolean complete = true;
         BinaryDocValues keys = DocValues.getBinary(segment, IndexFields.SHARD_KEY);
         while (keys.nextDoc() != DocIdSetIterator.NO_MORE_DOCS) {
-            byte[] key = IndexFields.decodeShardKey(keys.binaryValue(), tag);
-            if (key != null && !owned.contains(key)) {
-                orphans.set(keys.docID());
+            byte[] key = IndexFields.decodeShardKey(keys.binaryValue(), keyTag);
+            if (key == null) {
+                complete = false;
+            } else if (!owned.contains(key)) {
+                documents.set(keys.docID());
             }
         }
-        cache.put(id, new Cached(tag, owned, generation, orphans));
+        Orphans orphans = new Orphans(documents, complete);
+        cache.put(id, new Cached(keyTag, owned, generation, orphans));
         return orphans;
-    }
-
-    private static final class OwnedSegment extends FilterLeafReader {
-        private final FixedBitSet visible;
-        private final int count;
-
-        OwnedSegment(LeafReader segment, FixedBitSet orphans) {
-            super(segment);
-            visible = orphans.clone();
-            visible.flip(0, visible.length());
-            if (segment.getLiveDocs() != null) {
-                segment.getLiveDocs().applyMask(visible, 0);
-            }
-            count = visible.cardinality();
-        }
-
-        @Override
-        public Bits getLiveDocs() {
-            return visible;
-        }
-
-        @Override
-        public int numDocs() {
-            return count;
-        }
-
-        @Override
-        public @Nullable CacheHelper getCoreCacheHelper() {
-            return null;
-        }
-
-        @Override
-        public @Nullable CacheHelper getReaderCacheHelper() {
-            return null;
-        }
     }
 }

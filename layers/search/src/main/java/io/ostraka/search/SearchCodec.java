@@ -36,7 +36,7 @@ final class SearchCodec extends Lucene104Codec {
     @Override
     public KnnVectorsFormat getKnnVectorsFormatForField(String name) {
         Mappings.VectorField field =
-                Objects.requireNonNull(mappings.vectors().get(name.substring(IndexFields.VECTOR_PREFIX.length())));
+                Objects.requireNonNull(mappings.vectors().get(name.substring(IndexFields.VECTOR.length())));
         KnnVectorsFormat format = field.quantized()
                 ? new Lucene104HnswScalarQuantizedVectorsFormat(
                         QuantizedByteVectorValues.ScalarEncoding.UNSIGNED_BYTE,

@@ -26,7 +26,6 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.IntStream;
 import org.apache.lucene.index.CorruptIndexException;
 import org.apache.lucene.index.DirectoryReader;
-import org.apache.lucene.index.IndexReader;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.SegmentReader;
 import org.apache.lucene.search.IndexSearcher;
@@ -49,7 +48,7 @@ final class SearchIndex {
     private static final long POLL_MILLIS = 50;
 
     /** A reader with the checkpoint at which it was opened. */
-    private record Published(DirectoryReader reader, IndexCheckpoint checkpoint) {}
+    private record Published(DirectoryReader reader, DynamicFields fields, IndexCheckpoint checkpoint) {}
 
     final int ident;
     final SearchIndexSpec spec;
@@ -89,6 +88,11 @@ final class SearchIndex {
     boolean isQueryable() {
         Published now = published;
         return now != null && now.checkpoint().built() && failure == null;
+    }
+
+    /** Whether the files have not been read yet. */
+    boolean isOpening() {
+        return published == null;
     }
 
     /** Whether the build and the graphs of its documents are finished. */
@@ -135,7 +139,7 @@ final class SearchIndex {
     private boolean advance(Snapshot view, ReadableCollection collection, RecordLog.Position head) throws IOException {
         if (feeder == null) {
             feeder = new IndexFeeder(
-                    path, mappings, IndexCheckpoint.startScan(collection, head, false), parts::spareBytes);
+                    path, spec, mappings, IndexCheckpoint.startScan(collection, head, false), parts::spareBytes);
         }
         IndexFeeder open = feeder;
         if (open.checkpoint().isAheadOf(view)) {
@@ -162,6 +166,10 @@ final class SearchIndex {
                 && (before == null || SearchMergePolicy.hasRoom(segmentSizes(before.reader())))
                 && open.scan(view, collection);
 
+        // An index that has answered searches must do so again after a crash, even if its definition is replaced.
+        if (open.isBuildUncommitted() && !isDiskFull()) {
+            open.commit();
+        }
         DirectoryReader reader = publish(open);
         open.merge();
         ready = ready || (open.checkpoint().built() && !SearchMergePolicy.hasBacklog(segmentSizes(reader)));
@@ -185,7 +193,7 @@ final class SearchIndex {
         Published old = published;
         DirectoryReader changed = open.refresh(old == null ? null : old.reader());
         DirectoryReader reader = changed == null ? Objects.requireNonNull(old).reader() : changed;
-        published = new Published(reader, open.checkpoint());
+        published = new Published(reader, open.fields(), open.checkpoint());
         if (old != null && changed != null) {
             SearchSnapshot.release(old.reader());
         }
@@ -262,7 +270,7 @@ final class SearchIndex {
                     && log.head(view.store())
                             .equals(Optional.of(candidate.checkpoint().position()))
                     && candidate.reader().tryIncRef()) {
-                snapshot = new SearchSnapshot(candidate.reader(), view);
+                snapshot = new SearchSnapshot(candidate.reader(), candidate.fields(), view);
             }
             return Optional.ofNullable(snapshot);
         } finally {
@@ -316,10 +324,12 @@ final class SearchIndex {
                 ? Phase.FAILED
                 : now == null ? Phase.PENDING : isReady() ? Phase.READY : Phase.BUILDING;
         if (now == null) {
-            return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, 0, message);
+            return SearchIndexStatus.empty(phase, queryable, message);
         }
-        try (Snapshot view = parts.snapshots().open()) {
-            IndexReader owned = orphans.hide(now.reader(), collection, view);
+        try (SearchSnapshot latest =
+                new SearchSnapshot(now.reader(), now.fields(), parts.snapshots().open())) {
+            IndexSearcher owned =
+                    new SearchView(latest, Optional.empty(), latest.data, collection, orphans, () -> {}).searcher;
             long bytes = 0;
             for (LeafReaderContext segment : now.reader().leaves()) {
                 bytes += ((SegmentReader) segment.reader()).getSegmentInfo().sizeInBytes();
@@ -330,21 +340,21 @@ final class SearchIndex {
                             99,
                             100
                                     * now.checkpoint().scanned()
-                                    / Math.max(1, view.totals(collection).documents()));
+                                    / Math.max(1, latest.data.totals(collection).documents()));
             return new SearchIndexStatus(
                     phase,
                     queryable || phase == Phase.READY,
                     percent,
-                    owned.numDocs(),
-                    new IndexSearcher(owned).count(new TermQuery(IndexFields.MALFORMED)),
-                    new IndexSearcher(owned).count(new TermQuery(IndexFields.OVERSIZED)),
+                    owned.getIndexReader().numDocs(),
+                    owned.count(new TermQuery(IndexFields.MALFORMED)),
+                    owned.count(new TermQuery(IndexFields.OVERSIZED)),
+                    now.fields().size(),
+                    owned.count(new TermQuery(IndexFields.OVER_FIELD_LIMIT)),
                     pendingChanges(),
                     bytes,
                     message);
         } catch (IOException | AlreadyClosedException e) {
             throw fail(e);
-        } finally {
-            SearchSnapshot.release(now.reader());
         }
     }
 

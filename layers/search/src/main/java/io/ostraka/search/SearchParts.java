@@ -1,12 +1,15 @@
 package io.ostraka.search;
 
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.storage.directory.DiskMonitor;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
+import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,12 +17,14 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param directory holds one subdirectory for each index; it is created with the first
  * @param truncateLog deletes the entries before a position
+ * @param collections opens a synonym collection, on whichever shards it is
  */
 @NullMarked
 public record SearchParts(
         Path directory,
         Snapshots snapshots,
         BiConsumer<RecordLog, RecordLog.Position> truncateLog,
+        Function<Namespace, DocumentStream> collections,
         DiskMonitor disk,
         TaskRunner runner,
         Clock clock) {

@@ -10,11 +10,13 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SearchSnapshot implements AutoCloseable {
     final DirectoryReader reader;
+    final DynamicFields fields;
     final Snapshot data;
     private final AtomicInteger users = new AtomicInteger(1);
 
     /** Takes over the snapshot, and one reference to the reader. */
-    SearchSnapshot(DirectoryReader reader, Snapshot data) {
+    SearchSnapshot(DirectoryReader reader, DynamicFields fields, Snapshot data) {
+        this.fields = fields;
         this.reader = reader;
         this.data = data;
     }

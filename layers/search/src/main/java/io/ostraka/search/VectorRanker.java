@@ -41,12 +41,12 @@ final class VectorRanker {
     private final float[] target;
     private final @Nullable Query filter;
 
-    VectorRanker(IndexSearcher searcher, SearchQuery.ByVector query, QueryTranslator translator, boolean hidesOrphans) {
-        this.searcher = searcher;
+    VectorRanker(SearchView view, SearchQuery.ByVector query, IndexedPaths paths, QueryTranslator translator) {
+        searcher = view.searcher;
         this.query = query;
-        field = Optional.ofNullable(translator.mappings().vectors().get(query.path()))
-                .orElseThrow(() -> translator.notIndexed(query.path(), "vector"));
-        name = IndexFields.VECTOR_PREFIX + query.path();
+        field = Optional.ofNullable(view.mappings().vectors().get(query.path()))
+                .orElseThrow(() -> paths.notIndexed(query.path(), "vector"));
+        name = IndexFields.VECTOR + query.path();
         if (query.vector().length != field.dimensions()) {
             throw ErrorCode.BAD_VALUE.because(
                     "$vectorSearch.queryVector has %d dimensions, but '%s' is indexed with %d",
@@ -56,7 +56,9 @@ final class VectorRanker {
                 .orElseThrow(() -> ErrorCode.BAD_VALUE.because(
                         "$vectorSearch.queryVector must not be zero for cosine similarity"));
         // Only with a filter does Lucene switch to an exact search when the graph leads through many hidden vectors.
-        filter = query.filter().map(translator::translate).orElse(hidesOrphans ? new FieldExistsQuery(name) : null);
+        filter = query.filter()
+                .map(translator::ofFilter)
+                .orElse(view.hidesDocuments() ? new FieldExistsQuery(name) : null);
     }
 
     /** Returns the best {@code count} of {@code candidates} neighbors, or all matches if there are fewer. */
@@ -82,7 +84,7 @@ final class VectorRanker {
             FloatVectorValues vectors = segment.reader().getFloatVectorValues(name);
             KnnVectorValues.DocIndexIterator position = vectors.iterator();
             position.advance(hit.doc - segment.docBase);
-            hit.score = VectorSpace.score(field, target, vectors.vectorValue(position.index()));
+            hit.score = VectorSpace.score(field, query.int8(), target, vectors.vectorValue(position.index()));
         }
     }
 
@@ -106,7 +108,7 @@ final class VectorRanker {
                 if (live == null || live.get(matches.docID())) {
                     best.add(new ScoreDoc(
                             segment.docBase + matches.docID(),
-                            VectorSpace.score(field, target, vectors.vectorValue(position.index()))));
+                            VectorSpace.score(field, query.int8(), target, vectors.vectorValue(position.index()))));
                     if (best.size() > count) {
                         best.remove();
                     }

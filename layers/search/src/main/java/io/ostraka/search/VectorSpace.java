@@ -10,6 +10,8 @@ import org.jspecify.annotations.Nullable;
 /** Translates between the similarities of a definition and Lucene's. */
 @NullMarked
 final class VectorSpace {
+    private static final int MAX_INT8_PRODUCT = Byte.MIN_VALUE * Byte.MIN_VALUE;
+
     private VectorSpace() {}
 
     /** Returns a vector as it is indexed, or null if it does not fit the field. Unit length turns a cosine into a dot product. */
@@ -36,12 +38,13 @@ final class VectorSpace {
         };
     }
 
-    /** Returns the {@code vectorSearchScore} of two prepared vectors. */
-    static float score(Mappings.VectorField field, float[] one, float[] other) {
+    /** Returns the {@code vectorSearchScore} of two prepared vectors. Bytes have no unit length, and are scaled as in Lucene. */
+    static float score(Mappings.VectorField field, boolean int8, float[] one, float[] other) {
         return switch (field.similarity()) {
             case COSINE -> Math.clamp((1 + VectorUtil.dotProduct(one, other)) / 2, 0, 1);
             case EUCLIDEAN -> 1 / (1 + (float) Math.sqrt(VectorUtil.squareDistance(one, other)));
-            case DOT_PRODUCT -> (1 + VectorUtil.dotProduct(one, other)) / 2;
+            case DOT_PRODUCT ->
+                (1 + VectorUtil.dotProduct(one, other) / (int8 ? one.length * MAX_INT8_PRODUCT : 1)) / 2;
         };
     }
 }

@@ -20,6 +20,7 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.replicaset.SetOpening;
@@ -54,7 +55,8 @@ class LuceneSearchTest {
 
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private final Member member;
-    private final LuceneSearch search;
+    private final SearchParts parts;
+    private LuceneSearch search;
 
     LuceneSearchTest(@TempDir Path directory) {
         member = Member.open(
@@ -71,13 +73,15 @@ class LuceneSearchTest {
                         Clock.SYSTEM,
                         Ids.system()),
                 () -> Stamp.fresh("0.1.0", new UUID(1, 1), new UUID(2, 2)));
-        search = new LuceneSearch(new SearchParts(
+        parts = new SearchParts(
                 directory.resolve("search"),
                 member.snapshots(),
                 member::truncate,
+                _ -> DocumentStream.of(List.of()),
                 member.diskMonitor(),
                 member.taskRunner(),
-                Clock.SYSTEM));
+                Clock.SYSTEM);
+        search = new LuceneSearch(parts);
     }
 
     @AfterEach
@@ -89,7 +93,7 @@ class LuceneSearchTest {
 
     @Test
     void onlyLargeDocumentsAreIndexedOneAtATime() {
-        synchronized (IndexFeeder.LARGE_DOCUMENTS) {
+        synchronized (RecordWriter.LARGE_DOCUMENTS) {
             insert(100);
             awaitReady(define(0));
             insert(LARGE_BYTES);
@@ -97,7 +101,7 @@ class LuceneSearchTest {
             await(() -> Stream.of(ManagementFactory.getThreadMXBean().dumpAllThreads(false, false, 0))
                     .anyMatch(thread -> thread.getLockInfo() != null
                             && thread.getLockInfo().getIdentityHashCode()
-                                    == System.identityHashCode(IndexFeeder.LARGE_DOCUMENTS)));
+                                    == System.identityHashCode(RecordWriter.LARGE_DOCUMENTS)));
         }
     }
 
@@ -106,13 +110,27 @@ class LuceneSearchTest {
         insert(LARGE_BYTES);
         awaitReady(define(0));
         SearchIndexSpec updated;
-        synchronized (IndexFeeder.LARGE_DOCUMENTS) {
+        synchronized (RecordWriter.LARGE_DOCUMENTS) {
             updated = define(1);
             receiveWithoutWaiting(KeyRanges.of(List.of(new KeyRange(KEY.lowest(), KEY.highest()))));
             assertThatThrownBy(() -> receiveWithoutWaiting(KeyRanges.NONE)).isInstanceOf(CancellationException.class);
         }
         awaitReady(updated);
         receiveWithoutWaiting(KeyRanges.NONE);
+    }
+
+    @Test
+    void theOldDefinitionAnswersAfterARestartDuringAnUpdate() {
+        insert(LARGE_BYTES);
+        awaitReady(define(0));
+        search.close();
+        SearchIndexSpec updated = define(1);
+        search = new LuceneSearch(parts);
+        synchronized (RecordWriter.LARGE_DOCUMENTS) {
+            await(() -> status(updated).queryable());
+            assertThat(status(updated).phase()).isEqualTo(SearchIndexStatus.Phase.PENDING);
+        }
+        awaitReady(updated);
     }
 
     /** Throws CancellationException if the first attempt finds no usable index. */
@@ -133,7 +151,12 @@ class LuceneSearchTest {
 
     private SearchIndexSpec define(int version) {
         SearchIndexSpec spec = new SearchIndexSpec(
-                "default", SearchIndexSpec.TEXT, BsonDocument.parse("{mappings: {dynamic: true}}"), version);
+                "id",
+                "default",
+                SearchIndexSpec.TEXT,
+                BsonDocument.parse("{mappings: {dynamic: true}}"),
+                version,
+                Optional.empty());
         CollectionEntry entry = collection();
         var _ = member.collections().change(NAMESPACE, operation(), (unit, _) -> {
             unit.changes()

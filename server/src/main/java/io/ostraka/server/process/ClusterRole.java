@@ -16,6 +16,7 @@ import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
 import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.sharding.shard.DdlFence;
+import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -186,6 +187,13 @@ final class ClusterRole {
     /** Whether this member is a shard that has been added to a cluster. */
     boolean hasShardIdentity() {
         return shard.get() != null && shard.get().identity().isPresent();
+    }
+
+    /** Returns the connection string of the config servers, if this member is a shard. */
+    Optional<String> configServers() {
+        return Optional.ofNullable(shard.get())
+                .flatMap(ShardServer::identity)
+                .map(ShardIdentity::configConnectionString);
     }
 
     /** For a table that is made once. */

@@ -128,6 +128,7 @@ public final class MemberProcess implements AutoCloseable {
     private final Member member;
     private final Health health = new Health();
     private final LuceneSearch search;
+    private final SynonymCollections synonyms;
     private final ClusterRole cluster;
     private final boolean strictStandalone;
     private volatile Throwable failure;
@@ -148,10 +149,12 @@ public final class MemberProcess implements AutoCloseable {
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     error -> canResync(error, process.clock()));
             member = opened;
+            synonyms = new SynonymCollections(member, this::configServers, config -> clusterServices(process, config));
             searching = new LuceneSearch(new SearchParts(
                     settings.folder.resolve("search"),
                     member.snapshots(),
                     member::truncate,
+                    synonyms::open,
                     member.diskMonitor(),
                     member.taskRunner(),
                     process.clock()));
@@ -250,6 +253,22 @@ public final class MemberProcess implements AutoCloseable {
                 process.ids());
     }
 
+    private Optional<String> configServers() {
+        return cluster.configServers();
+    }
+
+    /** Returns the parts of a router, for work that this member routes itself. */
+    private ClusterServices clusterServices(ProcessSettings process, String configServers) {
+        return ClusterServices.connect(
+                foundation.client(member.clock()),
+                configServers,
+                member.clock(),
+                process.clock(),
+                process.ids(),
+                new SplittableRandom(process.ids().random()),
+                SpillSpace.NONE);
+    }
+
     private ClusterRole clusterRole(ProcessSettings process, ShardGuard guard) {
         if (settings.kind == Kind.ALONE) {
             return ClusterRole.none();
@@ -265,14 +284,8 @@ public final class MemberProcess implements AutoCloseable {
                         foundation.address(),
                         member.set()::connectionString,
                         settings.balancer,
-                        () -> new RoutedIndexWorker(ClusterServices.connect(
-                                others,
-                                member.set().connectionString(),
-                                member.clock(),
-                                process.clock(),
-                                process.ids(),
-                                new SplittableRandom(process.ids().random()),
-                                SpillSpace.NONE))));
+                        () -> new RoutedIndexWorker(
+                                clusterServices(process, member.set().connectionString()))));
         return ClusterRole.of(
                 config,
                 new ShardServer.Parts(
@@ -467,6 +480,7 @@ public final class MemberProcess implements AutoCloseable {
         closed = true;
         foundation.close();
         search.close();
+        synonyms.close();
         member.close();
     }
 

@@ -37,7 +37,7 @@ class ApplicationsTest {
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"agenda", "parse", "payload"})
+    @ValueSource(strings = {"agenda", "mongoose-search", "parse", "payload"})
     void nodeApplicationWorks(String name) throws Exception {
         assertThat(run("node", name + ".cjs", uri(name))).contains("scenario passed");
     }
@@ -46,6 +46,13 @@ class ApplicationsTest {
     void djangoWorks() throws Exception {
         String python = python("requirements.txt");
         assertThat(run(python, "django_scenario.py", uri("django"))).contains("scenario passed");
+        assertThat(run(python, "django_search_scenario.py", uri("shop"))).contains("scenario passed");
+    }
+
+    @Test
+    void haystackRetrieves() throws Exception {
+        String python = python("haystack-requirements.txt");
+        assertThat(run(python, "haystack_scenario.py", uri("haystack"))).contains("scenario passed");
     }
 
     @Test

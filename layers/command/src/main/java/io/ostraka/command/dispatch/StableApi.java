@@ -64,6 +64,7 @@ public final class StableApi {
             "$listSessions",
             "$planCacheStats",
             "$search",
+            "$searchMeta",
             "$vectorSearch",
             "$listSearchIndexes");
 

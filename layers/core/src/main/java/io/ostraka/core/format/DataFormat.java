@@ -61,6 +61,8 @@ public enum DataFormat {
     INERT_INDEX_OPTIONS(7),
     /** Increments of the cluster time stay below 2^31, and so hold the millisecond one bit lower. */
     SIGNED_INCREMENTS(8),
+    /** Search indexes have unique IDs, and definitions for autocomplete, facets, synonyms and points. */
+    SEARCH_PAGES(8),
     /** The first configuration can include members whose users and roles it replaces. */
     PREPARED_MEMBERS(8),
     /** An earlier primary could neither update nor delete a document with such a point in a 2dsphere index. */

@@ -9,8 +9,10 @@ import java.nio.ByteBuffer;
 import java.nio.LongBuffer;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
@@ -59,6 +61,26 @@ public record RecordLog(int collection) {
             }
         }
         return entries;
+    }
+
+    /** Returns the records that were written after a time, unless they are more than {@code limit} or the log starts later. */
+    public Optional<Set<Long>> writtenAfter(StoreSnapshot store, long time, int limit) {
+        Set<Long> numbers = new HashSet<>();
+        try (Rows rows = store.rows(Family.META, key(0), key(Long.MAX_VALUE))) {
+            for (boolean found = rows.last(); found; found = rows.previous()) {
+                LongBuffer value = ByteBuffer.wrap(rows.value()).asLongBuffer();
+                if (Long.compareUnsigned(value.get(), time) <= 0) {
+                    return Optional.of(numbers);
+                }
+                if (numbers.size() + value.remaining() > limit) {
+                    break;
+                }
+                while (value.hasRemaining()) {
+                    numbers.add(value.get());
+                }
+            }
+        }
+        return Optional.empty();
     }
 
     /** Adds an entry. Only the one that starts a log may be empty. */

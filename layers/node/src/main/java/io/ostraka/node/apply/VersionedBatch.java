@@ -237,7 +237,10 @@ final class VersionedBatch {
         if (countersBefore.isEmpty()) {
             return false;
         }
-        Optional<CollectionEntry> collection = catalog.byIndex(index);
+        // Locators have their collection's ident. Only a search needs their history, to find a past record by its
+        // number.
+        Optional<CollectionEntry> collection =
+                catalog.byIndex(index).or(() -> catalog.byIdent(index).filter(CollectionEntry::hasSearchIndexes));
         return collection.isPresent() && needsUndo(collection.get().ident(), id);
     }
 

@@ -299,7 +299,11 @@ public final class NodeCommands {
 
     private static SearchIndexCommands searchIndexes(Member member) {
         return new SearchIndexCommands(
-                member.writeUnits()::format, member.snapshots(), member.writeChecks(), member.collections());
+                member.writeUnits()::format,
+                member.settings().ids(),
+                member.snapshots(),
+                member.writeChecks(),
+                member.collections());
     }
 
     private static Map<String, SourceStage> stages(Parts parts) {

@@ -6,16 +6,19 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchQuery;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** A member's search indexes; see decision 85. Thread-safe. */
 @NullMarked
 public interface SearchService {
     /**
-     * Returns the matching documents in the ranges that {@code collection} owns, by descending score. They come from one snapshot,
-     * which includes every write that was applied before this call. Throws StaleConfig if a range has left the shard since.
+     * Returns the matches in the ranges that {@code collection} owns, or their partial counts. They come from {@code past}, which must
+     * outlive the stream, or else from one snapshot with every write that was applied before this call. Throws StaleConfig if a range
+     * has left the shard since, or if {@code past} is too old.
      */
-    DocumentStream search(ReadableCollection collection, SearchQuery query, RunContext context);
+    DocumentStream search(
+            ReadableCollection collection, Optional<Snapshot> past, SearchQuery query, RunContext context);
 
     SearchIndexStatus status(ReadableCollection collection, SearchIndexSpec index);
 

@@ -12,6 +12,7 @@ import static io.ostraka.core.error.ErrorCode.UNDEFINED_VARIABLE;
 import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.run.Metadata;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
@@ -111,7 +112,15 @@ public final class ExpressionParser {
         String name = dot < 0 ? text : text.substring(0, dot);
         checkName(name, true);
         boolean bound = isBound(name);
-        BsonValue constant = bound ? null : constants.get(name);
+        BsonValue constant = bound ? null : constants.get(Variables.boundName(name));
+        if (name.equals("SEARCH_META")) {
+            if (constant == null) {
+                throw location(6347902, "Can't access $$SEARCH_META without a $search stage earlier in the pipeline");
+            }
+            if (constant.equals(Variables.UNKNOWN)) {
+                return new Expression.Meta(Metadata.SEARCH_SCORE); // Stands in for it, and is not folded.
+            }
+        }
         if (constant != null) {
             return new Expression.Literal(
                     dot < 0 ? constant : Evaluator.field(constant, path(text.substring(dot + 1), true), 0));

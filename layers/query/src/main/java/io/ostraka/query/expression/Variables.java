@@ -17,6 +17,7 @@ import java.util.function.ToLongFunction;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonUndefined;
 import org.bson.BsonValue;
 
 /**
@@ -25,6 +26,12 @@ import org.bson.BsonValue;
  */
 public record Variables(Map<String, BsonValue> values) {
     public static final Variables NONE = new Variables(Map.of());
+
+    /** The name under which {@code $$SEARCH_META} is bound. It is a valid user variable, so that {@code let} can carry it to shards. */
+    public static final String SEARCH_META = "ostrakaSearchMeta";
+
+    /** The value of {@link #SEARCH_META} in a pipeline that is only validated or explained. */
+    public static final BsonValue UNKNOWN = new BsonUndefined();
 
     public Variables {
         values = Collections.unmodifiableMap(new HashMap<>(values));
@@ -63,6 +70,14 @@ public record Variables(Map<String, BsonValue> values) {
         return values;
     }
 
+    public boolean hasSearchMeta() {
+        return values.containsKey(SEARCH_META);
+    }
+
+    static String boundName(String name) {
+        return name.equals("SEARCH_META") ? SEARCH_META : name;
+    }
+
     /** Refuses what a user may not call a variable. */
     public static void checkName(String name) {
         ExpressionParser.checkName(name, false);
@@ -98,7 +113,7 @@ public record Variables(Map<String, BsonValue> values) {
             array.forEach(value -> countUses(value, size, cost));
         } else if (query instanceof BsonString text && text.getValue().startsWith("$$")) {
             String[] parts = text.getValue().substring(2).split("\\.", 2);
-            BsonValue value = values.get(parts[0]);
+            BsonValue value = values.get(boundName(parts[0]));
             if (value != null) {
                 size.add(parts.length == 1 ? value : Evaluator.field(value, FieldPath.of(parts[1]), 0));
                 MemoryAccount.current().holdExpansion(cost.applyAsLong(size));

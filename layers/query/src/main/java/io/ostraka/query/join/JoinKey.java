@@ -37,7 +37,17 @@ record JoinKey(
         List<RawDocument> rest) {
     /** These need the foreign collection's indexes, or change what a field path means. */
     private static final Set<String> NOT_BATCHED = Set.of(
-            "$text", "$geoNear", "$search", "$vectorSearch", "$rankFusion", "$meta", "$rand", "$function", "CURRENT");
+            "$text",
+            "$geoNear",
+            "$search",
+            "$searchMeta",
+            "$scoreFusion",
+            "$vectorSearch",
+            "$rankFusion",
+            "$meta",
+            "$rand",
+            "$function",
+            "CURRENT");
 
     /** Returns empty if the subpipeline must query once per document. */
     static Optional<JoinKey> of(Stage.Lookup stage) {

@@ -10,7 +10,7 @@ import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.SpillableList;
@@ -140,7 +140,7 @@ public final class LookupStream implements DocumentStream {
             RawDocument each = pipeline.get(i);
             if (SearchQuery.isStage(each)
                     || "$documents".equals(each.firstName())
-                    || RankFusion.STEP.equals(each.firstName())) {
+                    || FusionStep.NAME.equals(each.firstName())) {
                 return i + 1;
             }
         }

@@ -38,7 +38,9 @@ final class FacetParser {
             "$querySettings",
             "$listSearchIndexes",
             "$rankFusion",
+            "$scoreFusion",
             "$search",
+            "$searchMeta",
             "$vectorSearch",
             "$shardedDataDistribution");
 

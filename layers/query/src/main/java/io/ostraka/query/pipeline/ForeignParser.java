@@ -18,7 +18,7 @@ import io.ostraka.query.expression.Expression;
 import io.ostraka.query.expression.ExpressionParser;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
@@ -104,7 +104,7 @@ final class ForeignParser {
         }
         List<RawDocument> stages = new ArrayList<>();
         pipeline.asArray().forEach(each -> stages.add(RawDocument.of(each.asDocument())));
-        return RankFusion.expand(text(stage, options, stage.equals("$lookup") ? "from" : "coll"), stages);
+        return HybridSearch.expand(text(stage, options, stage.equals("$lookup") ? "from" : "coll"), stages);
     }
 
     private static void check(

@@ -3,7 +3,7 @@ package io.ostraka.query.pipeline;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
@@ -60,7 +60,7 @@ public record KeyJoins(int stages) {
     private static boolean isSelfContained(Stage.Lookup lookup) {
         // A search ranks the whole collection before the join condition applies.
         return lookup.pipeline().stream()
-                        .noneMatch(stage -> SearchQuery.isStage(stage) || RankFusion.STEP.equals(stage.firstName()))
+                        .noneMatch(stage -> SearchQuery.isStage(stage) || FusionStep.NAME.equals(stage.firstName()))
                 && Pipeline.collectionsNamed(lookup.pipeline()).isEmpty()
                 && !Pipeline.nestsServerState(List.of(RawDocument.of(new BsonDocument("$lookup", lookup.source()))));
     }

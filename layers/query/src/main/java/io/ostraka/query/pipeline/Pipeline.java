@@ -2,7 +2,6 @@ package io.ostraka.query.pipeline;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.METADATA_MISSING;
-import static io.ostraka.core.error.ErrorCode.SEARCH_NOT_ENABLED;
 import static io.ostraka.core.error.ErrorCode.STAGE_MUST_BE_FIRST;
 import static io.ostraka.core.error.ErrorCode.STAGE_MUST_BE_LAST;
 import static io.ostraka.core.error.ErrorCode.STAGE_NOT_SINGLE_FIELD;
@@ -23,7 +22,7 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.stage.Stage;
@@ -83,8 +82,9 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         List<Stage> stages = new ArrayList<>();
         List<BsonDocument> decoded = documents.stream().map(RawDocument::toBson).toList();
         variables.reserveUses(new BsonArray(decoded));
+        Variables declared = SearchMetaVariable.declare(documents, variables);
         for (BsonDocument document : decoded) {
-            stages.addAll(stage(document, variables));
+            stages.addAll(stage(document, declared));
         }
         for (int i = 1; i < stages.size(); i++) {
             if (stages.get(i) instanceof Stage.Match match && TextFilters.isIn(match.filter())) {
@@ -102,6 +102,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
                         stages.get(i).toBson().getFirstKey());
             }
         }
+        SearchPipelines.complete(stages);
         tellOfStages(stages);
         UnionMetadata.request(stages);
         for (int i = 0; i < stages.size() - 1; i++) {
@@ -200,16 +201,13 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
         if (name.equals(Stage.SortKeys.NAME)) {
             return List.of(); // whoever reads this puts it there anew
         }
-        if (name.equals(RankFusion.STEP)) {
-            return List.of(new Stage.Fusion(document.get(name)));
+        if (name.equals(FusionStep.NAME)) {
+            return List.of(new Stage.Fusion(document.get(name), Optional.empty()));
         }
         if (name.equals(Stage.Untold.NAME)) {
             return List.of(new Stage.Untold());
         }
         StageParser.Reader reader = StageParser.TABLE.get(name);
-        if (name.equals("$searchMeta")) {
-            throw SEARCH_NOT_ENABLED.because("$searchMeta is not supported. Use $search with $count or $facet.");
-        }
         if (reader == null) {
             String reason = ELSEWHERE.get(name);
             throw UNRECOGNIZED_STAGE.because(

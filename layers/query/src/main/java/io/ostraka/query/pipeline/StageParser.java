@@ -44,7 +44,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.projection.Projection;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.search.SearchIndexSelector;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
@@ -102,7 +102,9 @@ final class StageParser {
             Map.entry("$planCacheStats", StageParser::fromOutside),
             Map.entry("$querySettings", StageParser::fromOutside),
             Map.entry("$project", StageParser::project),
-            Map.entry(RankFusion.NAME, StageParser::misplacedFusion),
+            Map.entry(HybridSearch.RANK_FUSION, StageParser::misplacedFusion),
+            Map.entry(HybridSearch.SCORE_FUSION, StageParser::misplacedFusion),
+            Map.entry(SearchQuery.META_STAGE, StageParser::search),
             Map.entry(SearchQuery.TEXT_STAGE, StageParser::search),
             Map.entry(SearchQuery.VECTOR_STAGE, StageParser::search),
             Map.entry("$redact", (_, argument, variables) -> List.of(redact(argument, variables))),

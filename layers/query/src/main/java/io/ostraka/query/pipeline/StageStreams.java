@@ -24,7 +24,9 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
+import io.ostraka.query.search.SearchCounts;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
 import io.ostraka.query.stage.BlockingStage;
@@ -35,6 +37,7 @@ import io.ostraka.query.window.DensifyExecutor;
 import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
+import java.util.List;
 import java.util.function.DoubleSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -86,8 +89,11 @@ final class StageStreams {
             case Stage.Limit(var count) -> limiting(input, count);
             case Stage.Skip(var count) -> skipping(input, count);
             case Stage.Sample sample -> sampling(input, sample, context);
+            case Stage.Search(SearchQuery.Counting query, var _)
+            when !query.partial() -> addingCounts(query, input, context);
             case Stage.FromOutside _, Stage.Search _ -> input;
-            case Stage.Fusion(var weight) -> mapping(input, RankFusion.step(weight));
+            case Stage.Fusion(var argument, var order) ->
+                mapping(input, FusionStep.of(argument, order, context.collation()));
             case Stage.BucketAuto auto -> {
                 BucketAutoExecutor run = new BucketAutoExecutor(auto, context);
                 yield later(input, () -> run.run(input), run);
@@ -320,6 +326,18 @@ final class StageStreams {
     private static RawDocument unwrap(RawDocument winner, boolean tells) {
         RawDocument document = winner.find(DRAWN).document().compact().withMetadata(winner.metadata());
         return tells ? Metadata.RAND_VAL.with(document, Values.toDouble(winner.get(LOT))) : document;
+    }
+
+    private static DocumentStream addingCounts(SearchQuery.Counting query, DocumentStream input, RunContext context) {
+        OperatorMemory memory = new OperatorMemory(query.stageName(), context);
+        return later(
+                input,
+                () -> {
+                    SearchCounts counts = new SearchCounts(query);
+                    BlockingStage.forEach(input, context, partial -> memory.hold(counts.add(partial)));
+                    return List.of(counts.total()).iterator();
+                },
+                memory::close);
     }
 
     private static DocumentStream literalDocuments(Stage.Documents stage, DocumentStream input, RunContext context) {

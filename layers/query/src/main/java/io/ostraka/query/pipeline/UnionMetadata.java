@@ -2,7 +2,7 @@ package io.ostraka.query.pipeline;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.run.Metadata;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
@@ -51,9 +51,14 @@ final class UnionMetadata {
         }
         return switch (String.valueOf(stage.firstName())) {
             case "$geoNear" -> Stream.of(Metadata.GEO_NEAR_DISTANCE);
-            case SearchQuery.TEXT_STAGE -> Stream.of(Metadata.SEARCH_SCORE, Metadata.SCORE);
+            case SearchQuery.TEXT_STAGE ->
+                Stream.of(
+                        Metadata.SEARCH_SCORE,
+                        Metadata.SCORE,
+                        Metadata.SEARCH_HIGHLIGHTS,
+                        Metadata.SEARCH_SEQUENCE_TOKEN);
             case SearchQuery.VECTOR_STAGE -> Stream.of(Metadata.VECTOR_SEARCH_SCORE, Metadata.SCORE);
-            case RankFusion.STEP -> Stream.of(Metadata.SCORE);
+            case FusionStep.NAME -> Stream.of(Metadata.SCORE, Metadata.SCORE_DETAILS);
             default -> Stream.empty();
         };
     }

@@ -29,7 +29,10 @@ public final class ViewBoundary {
             Metadata.GEO_NEAR_DISTANCE,
             Metadata.VECTOR_SEARCH_SCORE,
             Metadata.SEARCH_SCORE,
-            Metadata.SCORE);
+            Metadata.SEARCH_HIGHLIGHTS,
+            Metadata.SEARCH_SEQUENCE_TOKEN,
+            Metadata.SCORE,
+            Metadata.SCORE_DETAILS);
 
     private ViewBoundary() {}
 
@@ -47,6 +50,7 @@ public final class ViewBoundary {
             throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
                     "Cannot bind the variable CURRENT when reading a view that uses it. Rename the variable.");
         }
+        SearchMetaVariable.checkReader(view, reader, variables);
         List<RawDocument> all = new ArrayList<>(view);
         all.addAll(reader);
         // Metadata exists only if a stage names it, and the extra stage would block optimizations.

@@ -280,6 +280,7 @@ public final class Planner {
                 case TEXT_SCORE -> words;
                 case GEO_NEAR_DISTANCE -> near;
                 case INDEX_KEY, RECORD_ID, SEARCH_SCORE, VECTOR_SEARCH_SCORE, SCORE -> true;
+                case SEARCH_HIGHLIGHTS, SEARCH_SEQUENCE_TOKEN, SCORE_DETAILS -> true;
                 case SORT_KEY -> !query.sort().isEmpty();
                 case RAND_VAL -> false;
             };

@@ -32,8 +32,12 @@ public enum Metadata {
     RAND_VAL("randVal", false),
     SEARCH_SCORE("searchScore", true),
     VECTOR_SEARCH_SCORE("vectorSearchScore", true),
-    /** The score of a search stage or of {@code $rankFusion}. */
-    SCORE("score", true);
+    SEARCH_HIGHLIGHTS("searchHighlights", false),
+    SEARCH_SEQUENCE_TOKEN("searchSequenceToken", false),
+    /** The score of a search stage or of a fusion. */
+    SCORE("score", true),
+    /** How a fusion computed its score. */
+    SCORE_DETAILS("scoreDetails", false);
 
     private static final Metadata[] ALL = values();
 
@@ -134,6 +138,10 @@ public enum Metadata {
     }
 
     public RawDocument with(RawDocument document, RawDocument value) {
+        return document.withMetadata(others(document).put(field, value).build());
+    }
+
+    public RawDocument with(RawDocument document, String value) {
         return document.withMetadata(others(document).put(field, value).build());
     }
 

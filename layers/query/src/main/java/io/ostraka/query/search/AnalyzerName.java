@@ -15,6 +15,7 @@ public enum AnalyzerName {
     BRAZILIAN,
     BULGARIAN,
     CATALAN,
+    CHINESE,
     CJK,
     CZECH,
     DANISH,
@@ -30,7 +31,9 @@ public enum AnalyzerName {
     INDONESIAN,
     IRISH,
     ITALIAN,
+    JAPANESE,
     KEYWORD,
+    KOREAN,
     LATVIAN,
     LITHUANIAN,
     NORWEGIAN,
@@ -52,6 +55,15 @@ public enum AnalyzerName {
             .toList();
 
     static AnalyzerName parse(SearchOptions options, String field, AnalyzerName otherwise) {
-        return options.has(field) ? values()[NAMES.indexOf(options.choice(field, NAMES))] : otherwise;
+        return options.has(field) ? parse(options, field) : otherwise;
+    }
+
+    static AnalyzerName parse(SearchOptions options, String field) {
+        return values()[NAMES.indexOf(options.choice(field, NAMES))];
+    }
+
+    /** Whether it indexes overlapping pairs of characters, for scripts without spaces. */
+    boolean formsBigrams() {
+        return this == CJK || this == CHINESE || this == JAPANESE || this == KOREAN;
     }
 }

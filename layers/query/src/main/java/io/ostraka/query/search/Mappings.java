@@ -1,20 +1,13 @@
 package io.ostraka.query.search;
 
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.path.FieldPath;
-import java.util.Collections;
 import java.util.EnumSet;
-import java.util.HashMap;
 import java.util.HashSet;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Stream;
-import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** A parsed index definition: how each dotted path is indexed. Immutable once it is built. */
+/** A parsed index definition: how each dotted path is indexed. Immutable. */
 @NullMarked
 public final class Mappings {
     /** How two vectors are compared. */
@@ -24,6 +17,13 @@ public final class Mappings {
         DOT_PRODUCT
     }
 
+    /** The parts of a word that {@code autocomplete} finds: its prefixes, its suffixes, or any. */
+    public enum Tokenization {
+        EDGE_GRAM,
+        RIGHT_EDGE_GRAM,
+        N_GRAM
+    }
+
     /** A vector field, and the parameters of its graph. */
     public record VectorField(
             int dimensions, Similarity similarity, boolean quantized, int maxEdges, int edgeCandidates) {}
@@ -31,125 +31,70 @@ public final class Mappings {
     /** The analyzers of a string field. */
     public record TextField(AnalyzerName analyzer, AnalyzerName searchAnalyzer) {}
 
-    private static final List<String> SIMILARITIES = List.of("cosine", "euclidean", "dotProduct");
-    private static final List<String> TYPES = List.of(
-            "string", "token", "number", "date", "boolean", "objectId", "uuid", "document", "vector", "knnVector");
-    private static final int MAX_FIELDS = 1000;
+    /** A field of type {@code autocomplete}. */
+    public record AutocompleteField(
+            AnalyzerName analyzer, Tokenization tokenization, int minGrams, int maxGrams, boolean foldDiacritics) {}
 
-    private final Map<String, VectorField> vectors = new HashMap<>();
-    private final Map<String, TextField> texts = new HashMap<>();
+    /** A collection of synonyms, in the database of the index. */
+    public record SynonymMapping(String collection, AnalyzerName analyzer) {}
 
-    /** Has every declared path. */
-    private final Map<String, Set<ValueKind>> kinds = new HashMap<>();
+    /**
+     * How one path is indexed.
+     *
+     * @param kinds the values that can be matched exactly and sorted
+     * @param multi alternate analyzers, by name
+     * @param lowercase whether tokens have the lowercase normalizer
+     */
+    public record PathMapping(
+            boolean declared,
+            Set<ValueKind> kinds,
+            Optional<TextField> text,
+            Map<String, TextField> multi,
+            Optional<AutocompleteField> autocomplete,
+            boolean lowercase,
+            boolean stringFacet,
+            boolean geo) {}
 
-    /** The paths whose undeclared fields are indexed. The root is the empty path. */
-    private final Set<String> dynamic = new HashSet<>();
+    private final boolean vectorIndex;
+    private final Map<String, PathMapping> declared;
+    private final Map<String, VectorField> vectors;
+    private final Map<String, SynonymMapping> synonyms;
 
+    /** Whether the undeclared fields below a path are indexed. The root is the empty path. */
+    private final Set<String> dynamic;
+
+    private final Set<String> excluded;
     private final Set<String> ancestors = new HashSet<>();
-    private final TextField defaultText;
+    private final PathMapping dynamicMapping;
 
-    Mappings(boolean vectorIndex, BsonDocument source) {
-        SearchOptions definition = new SearchOptions("definition", source);
-        defaultText = parseText(definition, new TextField(AnalyzerName.STANDARD, AnalyzerName.STANDARD));
-        if (vectorIndex) {
-            definition.only("fields").objects("fields").forEach(this::addVectorOrFilter);
-            if (vectors.isEmpty()) {
-                throw definition.invalid("fields", "must have a field of type 'vector'");
-            }
-        } else {
-            definition
-                    .only("mappings", "analyzer", "searchAnalyzer", "storedSource")
-                    .requireOff("storedSource");
-            addDocument("", definition.object("mappings").only("dynamic", "fields"));
-        }
-    }
-
-    private void addVectorOrFilter(SearchOptions field) {
-        if (field.choice("type", List.of("vector", "filter")).equals("filter")) {
-            declare(field.only("type", "path").string("path")).addAll(EnumSet.allOf(ValueKind.class));
-        } else {
-            addVector(
-                    field.string("path"),
-                    field.only("type", "path", "numDimensions", "similarity", "quantization", "hnswOptions"),
-                    "numDimensions");
-        }
-    }
-
-    private void addDocument(String path, SearchOptions document) {
-        if (document.flag("dynamic")) {
-            dynamic.add(path);
-        }
-        if (document.has("fields")) {
-            SearchOptions fields = document.object("fields");
-            for (String name : fields.names()) {
-                fields.objects(name).forEach(field -> addField(path.isEmpty() ? name : path + "." + name, field));
+    Mappings(
+            boolean vectorIndex,
+            Map<String, PathMapping> declared,
+            Map<String, VectorField> vectors,
+            Map<String, SynonymMapping> synonyms,
+            Set<String> dynamic,
+            Set<String> excluded,
+            TextField defaultText) {
+        this.vectorIndex = vectorIndex;
+        this.declared = Map.copyOf(declared);
+        this.vectors = Map.copyOf(vectors);
+        this.synonyms = Map.copyOf(synonyms);
+        this.dynamic = Set.copyOf(dynamic);
+        this.excluded = Set.copyOf(excluded);
+        for (String path : declared.keySet()) {
+            for (String above = parent(path); !above.isEmpty(); above = parent(above)) {
+                ancestors.add(above);
             }
         }
-    }
-
-    private void addField(String path, SearchOptions field) {
-        Set<ValueKind> declared = declare(path);
-        String type = field.choice("type", TYPES);
-        switch (type) {
-            case "document" -> addDocument(path, field.only("type", "dynamic", "fields"));
-            case "string" ->
-                putOnce(texts, path, parseText(field.only("type", "analyzer", "searchAnalyzer"), defaultText));
-            case "vector" ->
-                addVector(
-                        path,
-                        field.only("type", "numDimensions", "similarity", "quantization", "hnswOptions"),
-                        "numDimensions");
-            case "knnVector" -> addVector(path, field.only("type", "dimensions", "similarity"), "dimensions");
-            default -> {
-                var _ = field.only("type");
-                Stream.of(ValueKind.values())
-                        .filter(kind -> kind.type().equals(type))
-                        .forEach(declared::add);
-            }
-        }
-    }
-
-    private static TextField parseText(SearchOptions field, TextField inherited) {
-        AnalyzerName analyzer = AnalyzerName.parse(field, "analyzer", inherited.analyzer());
-        return new TextField(
-                analyzer,
-                AnalyzerName.parse(
-                        field, "searchAnalyzer", field.has("analyzer") ? analyzer : inherited.searchAnalyzer()));
-    }
-
-    private void addVector(String path, SearchOptions field, String dimensions) {
-        var _ = declare(path);
-        SearchOptions graph =
-                field.has("hnswOptions") ? field.object("hnswOptions").only("maxEdges", "numEdgeCandidates") : field;
-        putOnce(
-                vectors,
-                path,
-                new VectorField(
-                        field.integer(dimensions, 1, Vectors.MAX_DIMENSIONS),
-                        Similarity.values()[SIMILARITIES.indexOf(field.choice("similarity", SIMILARITIES))],
-                        field.choice("quantization", "none", List.of("none", "scalar"))
-                                .equals("scalar"),
-                        graph.integer("maxEdges", 16, 64, 16),
-                        graph.integer("numEdgeCandidates", 100, 3200, 100)));
-    }
-
-    private static <T> void putOnce(Map<String, T> fields, String path, T field) {
-        if (fields.put(path, field) != null) {
-            throw ErrorCode.BAD_VALUE.because("The search index maps '%s' twice to the same type", path);
-        }
-    }
-
-    private Set<ValueKind> declare(String path) {
-        if (path.isEmpty() || path.indexOf(0) >= 0 || FieldPath.of(path).hasEmptyPart()) {
-            throw ErrorCode.BAD_VALUE.because("'%s' is not a valid path for a search index", path);
-        }
-        if (kinds.size() >= MAX_FIELDS && !isDeclared(path)) {
-            throw ErrorCode.BAD_VALUE.because("A search index can declare at most %d fields", MAX_FIELDS);
-        }
-        for (String above = parent(path); !above.isEmpty(); above = parent(above)) {
-            ancestors.add(above);
-        }
-        return kinds.computeIfAbsent(path, _ -> EnumSet.of(ValueKind.NULL));
+        dynamicMapping = new PathMapping(
+                false,
+                EnumSet.complementOf(EnumSet.of(ValueKind.TOKEN)),
+                Optional.of(defaultText),
+                Map.of(),
+                Optional.empty(),
+                false,
+                false,
+                false);
     }
 
     private static String parent(String path) {
@@ -157,32 +102,31 @@ public final class Mappings {
     }
 
     public Map<String, VectorField> vectors() {
-        return Collections.unmodifiableMap(vectors);
+        return vectors;
     }
 
-    public Optional<TextField> text(String path) {
-        return isDynamic(path) ? Optional.of(defaultText) : Optional.ofNullable(texts.get(path));
+    public Map<String, SynonymMapping> synonyms() {
+        return synonyms;
     }
 
-    /** Whether values of a kind can be matched exactly. Dynamic mappings index strings only as text. */
-    public boolean indexes(String path, ValueKind kind) {
-        return isDynamic(path)
-                ? kind != ValueKind.TOKEN
-                : kinds.getOrDefault(path, Set.of()).contains(kind);
+    /** Whether a path reaches into arrays within arrays. The filters of a vector index do not, like queries. */
+    public boolean flattensArrays() {
+        return !vectorIndex;
+    }
+
+    /** Returns empty if the values at a path are not indexed. */
+    public Optional<PathMapping> at(String path) {
+        return isDynamic(path) ? Optional.of(dynamicMapping) : Optional.ofNullable(declared.get(path));
     }
 
     /** Whether the path or something below it is indexed. */
     public boolean covers(String path) {
-        return isDeclared(path) || ancestors.contains(path) || isDynamic(path);
+        return declared.containsKey(path) || ancestors.contains(path) || isDynamic(path);
     }
 
-    public boolean isDeclared(String path) {
-        return kinds.containsKey(path);
-    }
-
-    private boolean isDynamic(String path) {
+    public boolean isDynamic(String path) {
         String above = path;
-        while (!above.isEmpty() && !isDeclared(above)) {
+        while (!above.isEmpty() && !declared.containsKey(above) && !excluded.contains(above)) {
             above = parent(above);
         }
         return !above.equals(path) && dynamic.contains(above);

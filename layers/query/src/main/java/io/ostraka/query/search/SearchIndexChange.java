@@ -4,8 +4,11 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
+import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -18,19 +21,54 @@ public record SearchIndexChange(Namespace namespace, BsonDocument command) {
     public static final String UPDATE = "updateSearchIndex";
     public static final String DROP = "dropSearchIndex";
 
+    /** The field of the reply to {@link #CREATE}. */
+    public static final String CREATED = "indexesCreated";
+
+    /** Makes the IDs of new indexes unique, and equal on all shards. */
+    private static final String NONCE = "nonce";
+
     private static final int MAX_INDEXES = 64;
 
     public static boolean isOne(BsonDocument command) {
         return List.of(CREATE, UPDATE, DROP).contains(command.getFirstKey());
     }
 
-    /** Throws unless every member can maintain a search index. */
-    public static void checkFormat(int version) {
-        if (!DataFormat.SEARCH_INDEXES.isAllowedIn(version)) {
-            throw ErrorCode.SEARCH_NOT_ENABLED.because(
-                    "Search indexes need data format %d. Upgrade all processes, then run setFeatureCompatibilityVersion.",
-                    DataFormat.SEARCH_INDEXES.since());
+    /** Returns this change as it runs in a data format, or throws unless every member can maintain its indexes. */
+    public SearchIndexChange prepare(int format, Ids ids) {
+        if (!DataFormat.SEARCH_INDEXES.isAllowedIn(format)) {
+            throw needsFormat("A search index", DataFormat.SEARCH_INDEXES);
         }
+        if (DataFormat.SEARCH_PAGES.isAllowedIn(format)) {
+            return command.getFirstKey().equals(CREATE)
+                    ? new SearchIndexChange(
+                            namespace,
+                            command.clone()
+                                    .append(NONCE, new BsonString(ids.uuid().toString())))
+                    : this;
+        }
+        List<SearchIndexSpec> defined = switch (command.getFirstKey()) {
+            case CREATE -> created();
+            case UPDATE -> List.of(updatedWithoutName());
+            default -> List.of();
+        };
+        for (SearchIndexSpec index : defined) {
+            Format7Syntax.firstLaterFeature(index).ifPresent(feature -> {
+                throw needsFormat("'" + feature + "' in a search index", DataFormat.SEARCH_PAGES);
+            });
+        }
+        return this;
+    }
+
+    /** Only a text index has mappings, so a definition shows its type without the stored index. */
+    private SearchIndexSpec updatedWithoutName() {
+        boolean vector = arguments().object("definition").has("fields");
+        return validated("", "default", vector ? SearchIndexSpec.VECTOR : SearchIndexSpec.TEXT, arguments(), 0);
+    }
+
+    private static CommandException needsFormat(String feature, DataFormat format) {
+        return ErrorCode.SEARCH_NOT_ENABLED.because(
+                "%s needs data format %d. Upgrade all processes, then run setFeatureCompatibilityVersion.",
+                feature, format.since());
     }
 
     /** Returns the new options. Throws IndexAlreadyExists, IndexNotFound, BadValue or CannotCreateIndex. */
@@ -41,11 +79,12 @@ public record SearchIndexChange(Namespace namespace, BsonDocument command) {
             case UPDATE -> {
                 SearchIndexSpec old = selected(indexes);
                 SearchIndexSpec updated = validated(
+                        old.id(),
                         old.name(),
                         arguments().choice("type", old.type(), List.of(old.type())),
                         arguments(),
                         old.version() + 1);
-                indexes.set(indexes.indexOf(old), updated.definition().equals(old.definition()) ? old : updated);
+                indexes.set(indexes.indexOf(old), updated.hasDefinitionOf(old) ? old : updated);
             }
             default -> indexes.remove(selected(indexes));
         }
@@ -58,16 +97,18 @@ public record SearchIndexChange(Namespace namespace, BsonDocument command) {
         return SearchIndexSpec.replaceIn(options, indexes);
     }
 
-    /** Returns the reply of the command after it has succeeded. */
-    public BsonDocument reply() {
-        return !command.getFirstKey().equals(CREATE)
-                ? new BsonDocument()
-                : new BsonDocument(
-                        "indexesCreated",
-                        new BsonArray(created().stream()
-                                .map(index -> new BsonDocument("id", new BsonString(index.id()))
-                                        .append("name", new BsonString(index.name())))
-                                .toList()));
+    /** Returns the reply of the command, given the collection's options after it has succeeded. */
+    public BsonDocument reply(BsonDocument options) {
+        if (!command.getFirstKey().equals(CREATE)) {
+            return new BsonDocument();
+        }
+        BsonArray listed = new BsonArray();
+        for (SearchIndexSpec requested : created()) {
+            SearchIndexSpec index =
+                    named(requested.name(), SearchIndexSpec.allIn(options)).orElse(requested);
+            listed.add(new BsonDocument("id", new BsonString(index.id())).append("name", new BsonString(index.name())));
+        }
+        return new BsonDocument(CREATED, listed);
     }
 
     private SearchOptions arguments() {
@@ -75,40 +116,61 @@ public record SearchIndexChange(Namespace namespace, BsonDocument command) {
     }
 
     private List<SearchIndexSpec> created() {
-        return arguments().objects("indexes").stream()
-                .map(index -> index.only("name", "type", "definition"))
-                .map(index -> validated(
-                        index.has("name") ? index.string("name") : "default",
-                        index.choice(
-                                "type", SearchIndexSpec.TEXT, List.of(SearchIndexSpec.TEXT, SearchIndexSpec.VECTOR)),
-                        index,
-                        0))
-                .toList();
+        String nonce = command.getString(NONCE, new BsonString("")).getValue();
+        List<SearchIndexSpec> created = new ArrayList<>();
+        for (SearchOptions index : arguments().objects("indexes")) {
+            String name = index.only("name", "type", "definition").has("name") ? index.string("name") : "default";
+            String type =
+                    index.choice("type", SearchIndexSpec.TEXT, List.of(SearchIndexSpec.TEXT, SearchIndexSpec.VECTOR));
+            created.add(validated(SearchIndexSpec.idFrom(nonce + name), name, type, index, 0));
+        }
+        return created;
     }
 
-    private static SearchIndexSpec validated(String name, String type, SearchOptions source, int version) {
+    private SearchIndexSpec validated(String id, String name, String type, SearchOptions source, int version) {
         if (name.isEmpty()) {
             throw source.invalid("name", "must not be empty");
         }
         if (!(source.value("definition") instanceof BsonDocument definition)) {
             throw source.invalid("definition", "must be an object");
         }
-        SearchIndexSpec index = new SearchIndexSpec(name, type, definition, version);
-        var _ = index.mappings();
-        return index;
+        Collection<Mappings.SynonymMapping> synonyms = DefinitionParser.parse(
+                        type.equals(SearchIndexSpec.VECTOR), definition)
+                .synonyms()
+                .values();
+        for (Mappings.SynonymMapping mapping : synonyms) {
+            if (new Namespace(namespace.database(), mapping.collection()).isSystem()) {
+                throw source.invalid("definition", "cannot take synonyms from a system collection");
+            }
+        }
+        return new SearchIndexSpec(
+                id,
+                name,
+                type,
+                definition,
+                version,
+                synonyms.isEmpty() ? Optional.empty() : Optional.of(namespace.database()));
     }
 
+    /** Repeating a definition changes nothing, because applications create their indexes at each start. */
     private void add(SearchIndexSpec index, List<SearchIndexSpec> indexes) {
-        if (indexes.stream().anyMatch(other -> other.name().equals(index.name()))) {
-            throw ErrorCode.INDEX_ALREADY_EXISTS.because(
-                    "Search index '%s' already exists on %s. Use updateSearchIndex to change it.",
-                    index.name(), namespace);
-        }
-        if (indexes.size() == MAX_INDEXES) {
+        Optional<SearchIndexSpec> existing = named(index.name(), indexes);
+        if (existing.isPresent()) {
+            if (!existing.get().hasDefinitionOf(index)) {
+                throw ErrorCode.INDEX_ALREADY_EXISTS.because(
+                        "Search index '%s' already exists on %s with another definition. Use updateSearchIndex to change it.",
+                        index.name(), namespace);
+            }
+        } else if (indexes.size() == MAX_INDEXES) {
             throw ErrorCode.CANNOT_CREATE_INDEX.because(
                     "%s can have at most %d search indexes", namespace, MAX_INDEXES);
+        } else {
+            indexes.add(index);
         }
-        indexes.add(index);
+    }
+
+    private static Optional<SearchIndexSpec> named(String name, List<SearchIndexSpec> indexes) {
+        return indexes.stream().filter(index -> index.name().equals(name)).findFirst();
     }
 
     private SearchIndexSpec selected(List<SearchIndexSpec> indexes) {

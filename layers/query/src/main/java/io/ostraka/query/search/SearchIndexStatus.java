@@ -20,6 +20,8 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param queryable whether this definition or an earlier one can answer searches
  * @param progressPercent the part of the collection that the build has read
+ * @param dynamicFields the undeclared paths that have a Lucene field of their own
+ * @param documentsOverFieldLimit the documents with a path that found no such field left
  * @param pendingChanges the writes that the next search must index first
  * @param message why the index does not advance, or empty
  */
@@ -31,6 +33,8 @@ public record SearchIndexStatus(
         long documents,
         long malformedVectors,
         long oversizedDocuments,
+        long dynamicFields,
+        long documentsOverFieldLimit,
         long pendingChanges,
         long sizeBytes,
         String message) {
@@ -44,6 +48,11 @@ public record SearchIndexStatus(
 
     private static final List<String> DEFINITION_FIELDS =
             List.of("id", "name", "type", "latestVersion", "latestDefinition");
+
+    /** Returns the status of an index that has no files open. */
+    public static SearchIndexStatus empty(Phase phase, boolean queryable, String message) {
+        return new SearchIndexStatus(phase, queryable, 0, 0, 0, 0, 0, 0, 0, 0, message);
+    }
 
     /** Returns the document of {@code $listSearchIndexes}. */
     public RawDocument toListing(SearchIndexSpec index) {
@@ -83,6 +92,8 @@ public record SearchIndexStatus(
                 documents + other.documents,
                 malformedVectors + other.malformedVectors,
                 oversizedDocuments + other.oversizedDocuments,
+                Math.max(dynamicFields, other.dynamicFields),
+                documentsOverFieldLimit + other.documentsOverFieldLimit,
                 pendingChanges + other.pendingChanges,
                 sizeBytes + other.sizeBytes,
                 message.isEmpty() ? other.message : message);
@@ -95,6 +106,8 @@ public record SearchIndexStatus(
                 .append("numDocs", new BsonInt64(documents))
                 .append("numMalformedVectors", new BsonInt64(malformedVectors))
                 .append("numOversizedDocs", new BsonInt64(oversizedDocuments))
+                .append("numDynamicFields", new BsonInt64(dynamicFields))
+                .append("numDocsOverFieldLimit", new BsonInt64(documentsOverFieldLimit))
                 .append("pendingChanges", new BsonInt64(pendingChanges))
                 .append("sizeBytes", new BsonInt64(sizeBytes));
         return message.isEmpty() ? listed : listed.append("message", new BsonString(message));
@@ -108,6 +121,8 @@ public record SearchIndexStatus(
                 listed.getInt64("numDocs").getValue(),
                 listed.getInt64("numMalformedVectors").getValue(),
                 listed.getInt64("numOversizedDocs").getValue(),
+                listed.getInt64("numDynamicFields", new BsonInt64(0)).getValue(),
+                listed.getInt64("numDocsOverFieldLimit", new BsonInt64(0)).getValue(),
                 listed.getInt64("pendingChanges").getValue(),
                 listed.getInt64("sizeBytes").getValue(),
                 listed.getString("message", new BsonString("")).getValue());

@@ -15,18 +15,44 @@ import org.jspecify.annotations.NullMarked;
 /** A validated operator of {@code $search}. The filter of {@code $vectorSearch} is translated to these too. */
 @NullMarked
 public sealed interface SearchOperator {
-    /** A dotted path, in which {@code *} matches any characters if it is a wildcard. */
-    record TextPath(String text, boolean wildcard) {}
+    /** A dotted path, in which {@code *} matches any characters if it is a wildcard, and its alternate analyzer. */
+    record TextPath(String text, boolean wildcard, Optional<String> multi) {}
 
     /** How far a word may be from the query's. */
     record Fuzziness(int maxEdits, int prefixLength, int maxExpansions) {}
 
     /** Any or all words of one of the queries occur at one of the paths. */
-    record Text(List<String> queries, List<TextPath> paths, Optional<Fuzziness> fuzzy, boolean allWords)
+    record Text(
+            List<String> queries,
+            List<TextPath> paths,
+            Optional<Fuzziness> fuzzy,
+            boolean allWords,
+            Optional<String> synonyms)
             implements SearchOperator {}
 
     /** The words of one of the queries occur in order. */
-    record Phrase(List<String> queries, List<TextPath> paths, int slop) implements SearchOperator {}
+    record Phrase(List<String> queries, List<TextPath> paths, int slop, Optional<String> synonyms)
+            implements SearchOperator {}
+
+    /** The path has a word that completes a word of a query, or words that complete all of them in sequence. */
+    record Autocomplete(List<String> queries, String path, Optional<Fuzziness> fuzzy, boolean sequential)
+            implements SearchOperator {}
+
+    /** {@code wildcard} and {@code regex}: a whole term matches one of the patterns. */
+    record TermPattern(List<String> patterns, List<TextPath> paths, boolean regex, boolean allowAnalyzed)
+            implements SearchOperator {}
+
+    /** A query in Lucene's classic syntax. */
+    record QueryString(String defaultPath, String query) implements SearchOperator {}
+
+    /** The path has a point in the area. */
+    record GeoWithin(String path, SearchArea area) implements SearchOperator {}
+
+    /** The path has a number or date, which scores pivot / (pivot + its distance from the origin). */
+    record Near(String path, BsonValue origin, double pivot) implements SearchOperator {}
+
+    /** Like {@link Near}, for points. The pivot is in meters. */
+    record NearPoint(String path, SearchArea.Point origin, double pivot) implements SearchOperator {}
 
     /** The path has one of the values, each of which has a {@link ValueKind}. */
     record In(String path, List<BsonValue> values) implements SearchOperator {}
@@ -76,7 +102,7 @@ public sealed interface SearchOperator {
             case Compound compound ->
                 Stream.concat(compound.must().stream(), compound.filter().stream())
                         .flatMap(SearchOperator::impliedConditions);
-            case Text _, Phrase _, Exists _ -> Stream.empty();
+            default -> Stream.empty();
         };
     }
 }

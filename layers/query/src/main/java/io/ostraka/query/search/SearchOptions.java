@@ -6,7 +6,9 @@ import io.ostraka.query.value.Values;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -28,6 +30,10 @@ final class SearchOptions {
         fields = value.asDocument();
     }
 
+    SearchOptions only(String[] supported, String... more) {
+        return only(Stream.concat(Stream.of(supported), Stream.of(more)).toArray(String[]::new));
+    }
+
     /** Rejects all other fields. */
     SearchOptions only(String... supported) {
         for (String name : fields.keySet()) {
@@ -37,6 +43,17 @@ final class SearchOptions {
             }
         }
         return this;
+    }
+
+    SearchOptions without(String name) {
+        BsonDocument others = new BsonDocument();
+        others.putAll(fields);
+        others.remove(name);
+        return new SearchOptions(owner, others);
+    }
+
+    boolean isSameAs(SearchOptions other) {
+        return fields.equals(other.fields);
     }
 
     Set<String> names() {
@@ -58,6 +75,10 @@ final class SearchOptions {
 
     SearchOptions object(String name) {
         return new SearchOptions(owner + "." + name, value(name));
+    }
+
+    Optional<SearchOptions> optional(String name) {
+        return has(name) ? Optional.of(object(name)) : Optional.empty();
     }
 
     /** Returns the elements of an array, or a single value as a list. */
@@ -105,8 +126,13 @@ final class SearchOptions {
 
     /** Accepts an option that is not implemented, if it is turned off. */
     void requireOff(String name) {
-        if (has(name) && !value(name).equals(BsonBoolean.FALSE)) {
-            throw invalid(name, "is not supported");
+        requireDefault(name, BsonBoolean.FALSE);
+    }
+
+    /** Accepts an option that is not implemented, if it states its default. */
+    void requireDefault(String name, BsonValue standard) {
+        if (has(name) && !value(name).equals(standard)) {
+            throw invalid(name, "is not supported, except as " + Values.show(standard));
         }
     }
 

@@ -1,189 +1,97 @@
 package io.ostraka.query.search;
 
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Parses {@code $search}. */
+/** Parses the options of {@code $search} and {@code $searchMeta}, which accept the same argument. */
 @NullMarked
 final class TextSearchParser {
-    private static final List<String> OPERATORS =
-            List.of("compound", "equals", "exists", "in", "phrase", "range", "text");
-
-    /** Keeps scores finite. */
-    private static final double MAX_BOOST = 1e30;
+    private static final String[] OPTIONS = {
+        "index",
+        "count",
+        "sort",
+        "searchAfter",
+        "searchBefore",
+        "highlight",
+        "concurrent",
+        "tracking",
+        "returnStoredSource",
+        "scoreDetails"
+    };
 
     private TextSearchParser() {}
 
-    static SearchQuery parse(SearchOptions stage) {
+    static SearchQuery.ByText search(SearchOptions stage) {
         stage.requireOff("returnStoredSource");
         stage.requireOff("scoreDetails");
-        SearchOperator operator = operator(stage, "index", "returnStoredSource", "scoreDetails");
-        if (boost(operator) > MAX_BOOST) {
-            throw stage.invalid("score", "values must not multiply to more than " + MAX_BOOST);
-        }
+        var _ = stage.flag("concurrent");
+        var _ = stage.optional("tracking").map(tracking -> tracking.only("searchTerms"));
+        var _ = countField(stage);
+        SearchOperator operator = operator(stage);
         BsonArray conditions = new BsonArray(operator.impliedConditions()
                 .filter(condition -> !condition.getFirstKey().startsWith("$"))
                 .toList());
         return new SearchQuery.ByText(
                 stage.has("index") ? stage.string("index") : "default",
                 operator,
+                page(stage),
+                stage.optional("highlight").map(TextSearchParser::highlight),
                 conditions.isEmpty() ? new BsonDocument() : new BsonDocument("$and", conditions));
     }
 
-    /** Returns the largest product of nested score values. */
-    private static double boost(SearchOperator operator) {
-        return switch (operator) {
-            case SearchOperator.Scored scored -> Math.max(1, scored.value()) * boost(scored.operator());
-            case SearchOperator.Compound all ->
-                Stream.of(all.must(), all.filter(), all.should(), all.mustNot())
-                        .flatMap(List::stream)
-                        .mapToDouble(TextSearchParser::boost)
-                        .reduce(1, Math::max);
-            default -> 1;
-        };
+    static SearchQuery.Counting counting(SearchOptions stage) {
+        SearchQuery.ByText search = search(stage.without(SearchQuery.PARTIAL));
+        return new SearchQuery.Counting(
+                search.index(),
+                search.operator(),
+                stage.optional("facet").map(FacetOptions::parse).orElse(List.of()),
+                countField(stage),
+                stage.flag(SearchQuery.PARTIAL),
+                search.routingFilter());
     }
 
-    private static SearchOperator operator(SearchOptions parent, String... otherFields) {
-        List<String> named =
-                parent
-                        .only(Stream.concat(OPERATORS.stream(), Stream.of(otherFields))
-                                .toArray(String[]::new))
-                        .names()
-                        .stream()
-                        .filter(OPERATORS::contains)
-                        .toList();
-        if (named.size() != 1) {
-            throw ErrorCode.BAD_VALUE.because(
-                    "$search and each of its clauses need exactly one of: %s", String.join(", ", OPERATORS));
+    private static SearchOperator operator(SearchOptions stage) {
+        if (!stage.has("facet")) {
+            return OperatorParser.parse(stage, OPTIONS);
         }
-        SearchOptions options = parent.object(named.getFirst());
-        SearchOperator operator = switch (named.getFirst()) {
-            case "compound" ->
-                compound(options.only("must", "mustNot", "should", "filter", "minimumShouldMatch", "score"));
-            case "equals" -> in(options.only("path", "value", "score"), List.of(options.value("value")));
-            case "exists" ->
-                new SearchOperator.Exists(options.only("path", "score").string("path"));
-            case "in" -> in(options.only("path", "value", "score"), options.values("value"));
-            case "phrase" ->
-                new SearchOperator.Phrase(
-                        strings(options.only("query", "path", "slop", "score"), "query"),
-                        textPaths(options),
-                        options.integer("slop", 0, Integer.MAX_VALUE, 0));
-            case "range" -> range(options.only("path", "gt", "gte", "lt", "lte", "score"));
-            default -> text(options.only("query", "path", "fuzzy", "matchCriteria", "score"));
-        };
-        return options.has("score") ? scored(operator, options) : operator;
+        SearchOptions collector = stage.only(OPTIONS, "facet").object("facet").only("operator", "facets");
+        var _ = FacetOptions.parse(collector);
+        return collector.optional("operator").map(OperatorParser::parse).orElse(SearchOperator.noneOf(List.of()));
     }
 
-    private static SearchOperator scored(SearchOperator operator, SearchOptions options) {
-        SearchOptions score = options.object("score").only("boost", "constant");
-        boolean constant = score.has("constant");
-        if (constant == score.has("boost")) {
-            throw options.invalid("score", "needs either 'boost' or 'constant'");
+    private static String countField(SearchOptions stage) {
+        return stage.optional("count")
+                .map(count -> {
+                    var _ = count.only("type", "threshold").integer("threshold", 0, Integer.MAX_VALUE, 0);
+                    return count.choice("type", "lowerBound", List.of("lowerBound", "total"));
+                })
+                .orElse("lowerBound");
+    }
+
+    private static Optional<SearchQuery.Page> page(SearchOptions stage) {
+        boolean backwards = stage.has("searchBefore");
+        if (backwards && stage.has("searchAfter")) {
+            throw stage.invalid("searchBefore", "cannot be combined with searchAfter");
         }
-        return new SearchOperator.Scored(operator, constant, (float)
-                score.object(constant ? "constant" : "boost").only("value").weight("value"));
-    }
-
-    private static SearchOperator compound(SearchOptions options) {
-        if (Stream.of("must", "mustNot", "should", "filter")
-                .allMatch(name -> options.objects(name).isEmpty())) {
-            throw options.invalid("must", "or another clause is required");
+        Optional<String> token = Optional.of(backwards ? "searchBefore" : "searchAfter")
+                .filter(stage::has)
+                .map(stage::string);
+        if (token.isEmpty() && !stage.has("sort")) {
+            return Optional.empty();
         }
-        List<SearchOperator> should = clauses(options, "should");
-        return new SearchOperator.Compound(
-                clauses(options, "must"),
-                clauses(options, "filter"),
-                should,
-                clauses(options, "mustNot"),
-                options.integer("minimumShouldMatch", 0, should.size(), 0));
+        SearchSort sort = SearchSort.parse(
+                stage.optional("sort").orElseGet(() -> new SearchOptions("sort", SearchSort.BY_SCORE)));
+        var _ = token.map(sort::values);
+        return Optional.of(new SearchQuery.Page(sort, token, backwards));
     }
 
-    private static List<SearchOperator> clauses(SearchOptions compound, String name) {
-        return compound.objects(name).stream().map(TextSearchParser::operator).toList();
-    }
-
-    private static SearchOperator text(SearchOptions options) {
-        Optional<SearchOperator.Fuzziness> fuzzy = Optional.of("fuzzy")
-                .filter(options::has)
-                .map(name -> options.object(name).only("maxEdits", "prefixLength", "maxExpansions"))
-                .map(given -> new SearchOperator.Fuzziness(
-                        given.integer("maxEdits", 1, 2, 2),
-                        given.integer("prefixLength", 0, 1000, 0),
-                        given.integer("maxExpansions", 1, 1000, 50)));
-        return new SearchOperator.Text(
-                strings(options, "query"),
-                textPaths(options),
-                fuzzy,
-                options.choice("matchCriteria", "any", List.of("any", "all")).equals("all"));
-    }
-
-    private static List<SearchOperator.TextPath> textPaths(SearchOptions options) {
-        return nonEmpty(options, "path").stream()
-                .map(path -> path.isDocument()
-                        ? new SearchOperator.TextPath(
-                                new SearchOptions("$search path", path)
-                                        .only("wildcard")
-                                        .string("wildcard"),
-                                true)
-                        : new SearchOperator.TextPath(options.asString("path", path), false))
-                .toList();
-    }
-
-    private static SearchOperator in(SearchOptions options, List<BsonValue> values) {
-        values.forEach(value -> checkValue(options, "value", value));
-        return onAnyPath(options, path -> new SearchOperator.In(path, values));
-    }
-
-    private static SearchOperator range(SearchOptions options) {
-        BsonDocument bounds = new BsonDocument();
-        for (String bound : List.of("gt", "gte", "lt", "lte")) {
-            if (options.has(bound)) {
-                checkValue(options, bound, options.value(bound));
-                bounds.put("$" + bound, options.value(bound));
-            }
-        }
-        if (bounds.values().stream().map(ValueKind::of).distinct().count() != 1) {
-            throw options.invalid("gt", "or gte, lt or lte is required, and all bounds must have the same type");
-        }
-        return onAnyPath(options, path -> new SearchOperator.Range(path, bounds));
-    }
-
-    private static SearchOperator onAnyPath(SearchOptions options, Function<String, SearchOperator> onPath) {
-        return new SearchOperator.Scored(
-                SearchOperator.anyOf(
-                        strings(options, "path").stream().map(onPath).toList()),
-                true,
-                1);
-    }
-
-    static void checkValue(SearchOptions options, String name, BsonValue value) {
-        if (ValueKind.of(value).isEmpty()) {
-            throw options.invalid(
-                    name,
-                    "supports strings, numbers, dates, booleans, ObjectIds, UUIDs and null, not "
-                            + Values.typeName(value));
-        }
-    }
-
-    private static List<String> strings(SearchOptions options, String name) {
-        return nonEmpty(options, name).stream()
-                .map(each -> options.asString(name, each))
-                .toList();
-    }
-
-    private static List<BsonValue> nonEmpty(SearchOptions options, String name) {
-        if (options.values(name).isEmpty()) {
-            throw options.invalid(name, "must not be empty");
-        }
-        return options.values(name);
+    private static SearchQuery.Highlight highlight(SearchOptions highlight) {
+        return new SearchQuery.Highlight(
+                OperatorParser.textPaths(highlight.only("path", "maxCharsToExamine", "maxNumPassages")),
+                highlight.integer("maxCharsToExamine", 1, Integer.MAX_VALUE, 500_000),
+                highlight.integer("maxNumPassages", 1, Integer.MAX_VALUE, 5));
     }
 }

@@ -18,7 +18,9 @@ record VectorSearchParser(SearchOptions stage) {
     private static final int MAX_CANDIDATES = 10_000;
 
     static SearchQuery parse(SearchOptions options) {
-        SearchOptions stage = options.only("index", "path", "queryVector", "numCandidates", "limit", "filter", "exact");
+        SearchOptions stage = options.only(
+                "index", "path", "queryVector", "numCandidates", "limit", "filter", "exact", "returnStoredSource");
+        stage.requireOff("returnStoredSource");
         float[] vector = Vectors.decode(RawCursor.of(stage.value("queryVector")));
         if (vector == null) {
             throw stage.invalid(
@@ -38,6 +40,7 @@ record VectorSearchParser(SearchOptions stage) {
                 stage.string("index"),
                 stage.string("path"),
                 vector,
+                Vectors.isInt8(stage.value("queryVector")),
                 limit,
                 exact ? limit : stage.integer("numCandidates", limit, MAX_CANDIDATES),
                 exact,
@@ -86,7 +89,7 @@ record VectorSearchParser(SearchOptions stage) {
             case "$exists" ->
                 Values.isTrue(operand) ? new SearchOperator.Exists(path) : not(new SearchOperator.Exists(path));
             case "$gt", "$gte", "$lt", "$lte" -> {
-                TextSearchParser.checkValue(stage, "filter", operand);
+                OperatorParser.checkValue(stage, "filter", operand);
                 if (operand.isNull() || operand.isBinary()) {
                     throw unsupported(name + ": " + Values.typeName(operand));
                 }
@@ -98,7 +101,7 @@ record VectorSearchParser(SearchOptions stage) {
 
     /** As in a query, null also matches a missing field. */
     private SearchOperator in(String path, List<BsonValue> values) {
-        values.forEach(value -> TextSearchParser.checkValue(stage, "filter", value));
+        values.forEach(value -> OperatorParser.checkValue(stage, "filter", value));
         SearchOperator in = new SearchOperator.In(path, values);
         return values.contains(BsonNull.VALUE)
                 ? SearchOperator.anyOf(List.of(in, not(new SearchOperator.Exists(path))))

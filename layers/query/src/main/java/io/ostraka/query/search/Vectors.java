@@ -8,6 +8,7 @@ import java.nio.ByteOrder;
 import java.util.Arrays;
 import org.bson.BsonBinary;
 import org.bson.BsonType;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +34,11 @@ public final class Vectors {
                 ? ofArray(value.document())
                 : value.type() == BsonType.BINARY ? ofBinary(value.value().asBinary()) : null;
         return vector != null && norm(vector) < MAX_NORM ? vector : null;
+    }
+
+    /** Whether a valid vector is a BSON vector of bytes. */
+    static boolean isInt8(BsonValue vector) {
+        return vector instanceof BsonBinary binary && binary.getData()[0] == INT8;
     }
 
     public static double norm(float[] vector) {

@@ -29,7 +29,9 @@ final class SortValues {
         RawCursor[] values = new RawCursor[parts.size()];
         int throughArrays = 0;
         for (int i = 0; i < values.length; i++) {
-            Extreme extreme = new Extreme(parts.get(i).descending(), collation);
+            // A collation must not reorder the page tokens of a search.
+            Extreme extreme =
+                    new Extreme(parts.get(i).descending(), isMetadata(parts.get(i)) ? Collation.SIMPLE : collation);
             extreme.walk(
                     isMetadata(parts.get(i)) ? document.metadata() : document,
                     parts.get(i).path(),

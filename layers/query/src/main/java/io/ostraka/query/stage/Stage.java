@@ -10,7 +10,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.geo.Near;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
@@ -331,11 +331,11 @@ public sealed interface Stage {
         }
     }
 
-    /** {@code $search} and {@code $vectorSearch}. Always first; the caller supplies the scored documents. */
+    /** A search stage. Always first; the caller supplies the scored documents, or the partial counts of {@code $searchMeta}. */
     record Search(SearchQuery query, BsonValue source) implements Stage {}
 
-    /** A step of {@link RankFusion}. */
-    record Fusion(BsonValue weight) implements Stage {}
+    /** A {@link FusionStep}, and the order of its input if that has one. */
+    record Fusion(BsonValue argument, Optional<SortPattern> order) implements Stage {}
 
     /** Removes metadata from documents. */
     record Untold() implements Stage {
@@ -409,7 +409,11 @@ public sealed interface Stage {
         return switch (this) {
             case Lookup lookup -> Metadata.named(lookup.source.get("let", new BsonDocument()));
             case UnionWith _ -> Set.of();
-            case Search search -> Set.of(search.query.score());
+            case Search search -> {
+                Set<Metadata> supplied = search.query.order().metadata();
+                supplied.add(search.query.score());
+                yield supplied;
+            }
             default -> Metadata.named(toBson());
         };
     }
@@ -486,7 +490,7 @@ public sealed interface Stage {
             case SortKeys(var by) ->
                 new BsonDocument(SortKeys.NAME, by.toDocument().toBson());
             case Search search -> new BsonDocument(search.query.stageName(), search.source);
-            case Fusion(var weight) -> new BsonDocument(RankFusion.STEP, weight);
+            case Fusion step -> new BsonDocument(FusionStep.NAME, step.argument);
             case Untold() -> new BsonDocument(Untold.NAME, new BsonDocument());
             case Out out -> new BsonDocument("$out", out.source);
             case Merge merge -> new BsonDocument("$merge", merge.source);

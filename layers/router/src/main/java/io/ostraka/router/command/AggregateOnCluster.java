@@ -17,6 +17,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.SearchMetaVariable;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentFragments;
@@ -24,7 +25,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.GlobalIndexLookup;
@@ -73,7 +74,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     @Override
     public RawDocument run(AggregateRequest asked, Operation operation) {
-        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+        AggregateRequest request = asked.withPipeline(HybridSearch.expand(asked.collection(), asked.pipeline()));
         if (request.explain()) {
             return explain.aggregate(request, operation);
         }
@@ -118,7 +119,7 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private void write(AggregateRequest request, Operation operation) {
         operation.checkMayOutput();
         operation.examined().markInPlaceOfShards();
-        Variables variables = Variables.of(request.let(), services.context(operation));
+        Variables variables = variables(request, operation);
         Stage writer =
                 Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
         try (DocumentStream documents = inputOfWrite(request.withoutLast(), variables, operation)) {
@@ -147,13 +148,20 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
                 .open(stream(half.shards(), current), context(request, half.collation(), current.at(half.snapshot())));
     }
 
+    private Variables variables(AggregateRequest request, Operation operation) {
+        return SearchMetaVariable.bind(
+                request.pipeline(),
+                Variables.of(request.let(), services.context(operation)),
+                counting -> read(namespace(request), counting, operation));
+    }
+
     private RawDocument opened(AggregateRequest request, OpenCursor cursor, boolean singleBatch, Operation operation) {
         BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
         return services.cursors().open(cursor, request.namespace(), batch, singleBatch, false, operation);
     }
 
     private OpenCursor asSent(AggregateRequest request, Operation operation) {
-        Variables variables = Variables.of(request.let(), services.context(operation));
+        Variables variables = variables(request, operation);
         Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         return pipeline.hasOwnDocuments()
                 ? new StreamCursor(operation, current -> ofOutside(request, pipeline, current, operation))
@@ -161,16 +169,16 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     }
 
     private OpenCursor inPlaceOf(AggregateRequest request, ShownView view, Operation operation) {
-        Variables variables = Variables.of(request.let(), services.context(operation));
         AggregateRequest under = view.under(request, operation);
+        Variables variables = variables(under, operation);
         Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return ofCollection(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
 
     /** All documents of an aggregate over a view at once. The caller closes them. */
     DocumentStream documents(AggregateRequest request, ShownView view, Operation operation) {
-        Variables variables = Variables.of(request.let(), services.context(operation));
         AggregateRequest under = view.under(request, operation);
+        Variables variables = variables(under, operation);
         Pipeline pipeline = Pipeline.optimized(under.pipeline(), variables);
         return documents(under, pipeline, Sent.instead(under, variables, operation), operation);
     }
@@ -228,7 +236,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             Collation collation,
             StreamCursor.Current current) {
         Operation operation = current.forJoin();
-        Variables variables = Variables.of(let, services.context(operation));
+        Variables variables = SearchMetaVariable.bind(
+                stages,
+                Variables.of(let, services.context(operation)),
+                counting -> foreign(database, collection, counting, new BsonDocument(), collation, current));
         Pipeline pipeline = Pipeline.optimized(stages, variables);
         if (collection.isEmpty()) {
             RunContext context = context(database, collation, current);
@@ -250,11 +261,16 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             List<RawDocument> all = ViewBoundary.join(view.pipeline(), stages, let.keySet());
             charged.addAll(view.pipeline());
             String source = view.source().collection();
+            Variables ofView = SearchMetaVariable.bind(
+                    view.pipeline(),
+                    variables,
+                    counting ->
+                            foreign(database, Optional.of(source), counting, new BsonDocument(), collation, current));
             return joined(
                     database,
                     source,
-                    Pipeline.optimized(all, variables),
-                    Sent.foreign(source, all, variables, collation, operation),
+                    Pipeline.optimized(all, ofView),
+                    Sent.foreign(source, all, ofView, collation, operation),
                     current);
         });
         RunContext context = context(database, half.collation(), current);
@@ -350,8 +366,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
             Pipeline pipeline,
             Routing routing,
             Operation operation) {
-        Target target = new GlobalIndexLookup(services, routing, operation)
-                .forRead(pipeline.pushdown().filter(), command.collation(), snapshot);
+        Target target =
+                new GlobalIndexLookup(services, routing, operation).forRead(pipeline, command.collation(), snapshot);
         Sent sent = snapshot.or(target::snapshot).map(command::at).orElse(command);
         SourceCollation collation = new SourceCollation(services, opener, routing, sent, pipeline, operation);
 

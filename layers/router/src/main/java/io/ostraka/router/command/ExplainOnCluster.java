@@ -25,7 +25,7 @@ import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
@@ -127,7 +127,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
 
     private RawDocument aggregate(
             AggregateRequest asked, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
-        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+        AggregateRequest request = asked.withPipeline(HybridSearch.expand(asked.collection(), asked.pipeline()));
         AggregateOnCluster.refuseChangeStreams(request.pipeline());
         return ShownView.reading(() -> overCollection(request, sent, verbosity, operation), view -> {
             AggregateRequest under = view.under(request, operation);
@@ -141,8 +141,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 Pipeline.optimized(request.pipeline(), Variables.of(request.let(), services.context(operation)));
         Namespace namespace = AggregateOnCluster.namespace(request);
         return services.retry().run(namespace, operation, routing -> {
-            Target target = new GlobalIndexLookup(services, routing, operation)
-                    .explain(pipeline.pushdown().filter(), request.collation());
+            Target target = new GlobalIndexLookup(services, routing, operation).explain(pipeline, request.collation());
             Function<Optional<Pipeline.Split>, RawDocument> explain = split -> {
                 RawBuilder command = Forward.without(sent, Set.of("pipeline", "cursor", "explain"));
                 command.put(

@@ -154,11 +154,13 @@ final class IndexCommands {
     }
 
     RawDocument changeSearchIndexes(SearchIndexRequest request, Operation operation) {
-        BsonDocument reply = new SearchIndexChange(request.namespace(), request.command()).reply();
+        // A config server of release 0.4.0 does not report the IDs, which then derive from the names.
+        BsonDocument reply = new SearchIndexChange(request.namespace(), request.command()).reply(new BsonDocument());
         RawDocument ofShards =
                 present(request.namespace().database(), request.namespace().collection(), operation);
-        Optional.ofNullable(ofShards.get("writeConcernError"))
-                .ifPresent(error -> reply.put("writeConcernError", error));
+        for (String field : List.of(SearchIndexChange.CREATED, "writeConcernError")) {
+            Optional.ofNullable(ofShards.get(field)).ifPresent(value -> reply.put(field, value));
+        }
         return RawDocument.of(reply);
     }
 

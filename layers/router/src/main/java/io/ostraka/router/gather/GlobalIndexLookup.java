@@ -13,6 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.Filter;
+import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.GlobalIndexBounds;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
@@ -53,6 +54,20 @@ public final class GlobalIndexLookup {
         this.operation = operation;
     }
 
+    /** Targets a search by its shard key alone, because its index can match values that a global index has under other keys. */
+    public Target forRead(Pipeline pipeline, Optional<RawDocument> collation, Optional<BsonTimestamp> snapshot) {
+        Filter filter = pipeline.pushdown().filter();
+        return pipeline.search().isEmpty()
+                ? forRead(filter, collation, snapshot)
+                : services.gather()
+                        .broadcasts()
+                        .target(
+                                routing,
+                                services.foldConstants(filter, routing, collation, operation),
+                                collation,
+                                operation);
+    }
+
     /** Targets a read that is about to run, at {@code snapshot} if the caller has chosen one. */
     public Target forRead(Filter parsed, Optional<RawDocument> collation, Optional<BsonTimestamp> snapshot) {
         Filter filter = services.foldConstants(parsed, routing, collation, operation);
@@ -82,6 +97,13 @@ public final class GlobalIndexLookup {
                     return time.isPresent() ? request : ReadForWrite.of(request);
                 }))
                 .orElse(candidates);
+    }
+
+    public Target explain(Pipeline pipeline, Optional<RawDocument> collation) {
+        Filter filter = pipeline.pushdown().filter();
+        return pipeline.search().isEmpty()
+                ? explain(filter, collation)
+                : Targeter.of(routing, services.foldConstants(filter, routing, collation, operation), collation);
     }
 
     public Target explain(Filter parsed, Optional<RawDocument> collation) {

@@ -39,6 +39,8 @@ public final class Authorizer {
         rule(DataRules::mapReduce, "mapReduce");
         rule(DataRules::create, "create");
         rule(DataRules::collMod, "collMod");
+        rule(DataRules::createSearchIndexes, "createSearchIndexes");
+        rule(DataRules::updateSearchIndex, "updateSearchIndex");
         rule(DataRules::rename, "renameCollection");
         rule(DataRules::cloneAsCapped, "cloneCollectionAsCapped");
         rule(DataRules::fileMd5, "filemd5");

@@ -3,6 +3,7 @@ package io.ostraka.security.access;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.catalog.CappedRequest;
 import io.ostraka.command.request.catalog.RenameRequest;
+import io.ostraka.command.request.catalog.SearchIndexRequest;
 import io.ostraka.command.request.read.FileMd5Request;
 import io.ostraka.command.request.read.MapReduceRequest;
 import io.ostraka.command.request.write.BulkWriteRequest;
@@ -33,6 +34,23 @@ final class DataRules {
         caller.require(target, action);
         if (bypassesValidation(fields)) {
             caller.require(target, "bypassDocumentValidation");
+        }
+    }
+
+    static void createSearchIndexes(Caller caller, Fields fields) {
+        caller.require(collection(fields), "createSearchIndexes");
+        requireSynonyms(caller, SearchIndexRequest.parseCreate(fields));
+    }
+
+    static void updateSearchIndex(Caller caller, Fields fields) {
+        caller.require(collection(fields), "updateSearchIndex");
+        requireSynonyms(caller, SearchIndexRequest.parseUpdate(fields));
+    }
+
+    /** Searches read a synonym collection on behalf of the index's author, as queries read the source of a view. */
+    private static void requireSynonyms(Caller caller, SearchIndexRequest request) {
+        for (String source : request.synonymCollections()) {
+            caller.require(Resource.ofCollection(request.namespace().database(), source), "find");
         }
     }
 

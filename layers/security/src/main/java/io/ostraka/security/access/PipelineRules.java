@@ -16,7 +16,7 @@ import org.jspecify.annotations.Nullable;
 /** Authorizes every stage of a pipeline and its nested pipelines. A stage without a rule is rejected. */
 @NullMarked
 record PipelineRules(Caller caller, String database, boolean bypassValidation) {
-    /** Stages that read only their input. The parser allows no other stage inside {@code $rankFusion}. */
+    /** Stages that read only their input. The parser allows no other stage inside a fusion. */
     private static final Set<String> TRANSFORMS = Set.of(
             "$addFields",
             "$bucket",
@@ -35,6 +35,7 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             "$replaceRoot",
             "$replaceWith",
             "$sample",
+            "$scoreFusion",
             "$search",
             "$searchMeta",
             "$set",

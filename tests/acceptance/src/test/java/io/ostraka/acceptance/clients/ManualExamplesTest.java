@@ -32,7 +32,9 @@ class ManualExamplesTest {
         try (EmbeddedCluster cluster = EmbeddedCluster.start()) {
             Clients.Ran result = Clients.mongoshFile(cluster.connectionString(), script.toString());
             assertThat(result.exitCode()).as(result.output()).isZero();
-            assertThat(result.output()).contains("users: 50000", "1 / 2,1 / 1,2");
+            assertThat(result.output())
+                    .contains(
+                            "users: 50000", "1 / 2,1 / 1,2", "Garden chair, Garden table / Oak 2, Elm 1 / 3,1 then 2");
         }
     }
 }

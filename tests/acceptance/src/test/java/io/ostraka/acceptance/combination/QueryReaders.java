@@ -27,6 +27,8 @@ final class QueryReaders {
     private static final int MAX_FULLY_FETCHED = 5_000;
     private static final int FETCH_LIMIT = 100;
 
+    private static final String ROUTER = "A router";
+
     /** Returns the documents of a command's cursor, from a router or from one member of each shard. */
     record Source(String name, Function<BsonDocument, List<BsonDocument>> read) {}
 
@@ -40,7 +42,7 @@ final class QueryReaders {
 
     static QueryReaders onRouter(Turn turn) {
         return new QueryReaders(
-                turn, new Source("A router", command -> turn.cluster().read(turn.database(), command)));
+                turn, new Source(ROUTER, command -> turn.cluster().read(turn.database(), command)));
     }
 
     private void check(Selection selection, BsonDocument command) {
@@ -125,6 +127,10 @@ final class QueryReaders {
                 assertSearch(matches, pipeline("{$search: {text: {path: 'text', query: '%s'}}}", word));
                 if (turn.collection().size() <= 10_000) {
                     assertSearch(Selection.ALL, pipeline(nearest));
+                }
+                if (source.name().equals(ROUTER)) {
+                    SearchPageReader.check(
+                            turn, word, matches.in(turn.collection().documents()));
                 }
                 return true;
             } catch (CommandException error) {

@@ -18,7 +18,8 @@ final class ShapeActions {
     private static final Predicate<Turn> INDEXED =
             EXISTS.and(turn -> !turn.collection().indexes.isEmpty());
     private static final String SEARCH_DEFINITION = "{mappings: {fields: {text: {type: 'string'},"
-            + " point: {type: 'vector', numDimensions: 2, similarity: 'euclidean'}, %s: {type: 'number'}}}}";
+            + " point: {type: 'vector', numDimensions: 2, similarity: 'euclidean'}, %s: {type: 'number'},"
+            + " g: {type: 'token'}}}}";
 
     static final Action CREATE = new Action("create", 20, "create", EXISTS.negate(), ShapeActions::create);
     static final Action CREATE_INDEX =

@@ -43,6 +43,8 @@ class ReferenceTablesTest {
             Fields in an index; query.index.IndexParser; FIELDS_MAX
             Global index entries of a document; node.write.GlobalIndexChanges; MAX_DOCUMENT_ENTRIES
             Search indexes of a collection; query.search.SearchIndexChange; MAX_INDEXES
+            Dynamic fields of a search index; search.DynamicFields; MAX_FIELDS
+            A synonym collection; search.Synonyms; MAX_SOURCE_BYTES
             Dimensions of a vector; query.search.Vectors; MAX_DIMENSIONS
             `numCandidates` of a vector search; query.search.VectorSearchParser; MAX_CANDIDATES
             Stages in a pipeline; command.request.read.AggregateRequest; MAX_STAGES

@@ -7,12 +7,14 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.member.Member;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.search.LuceneSearch;
 import io.ostraka.search.SearchParts;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -67,6 +69,7 @@ class SearchAbortTest {
                     unwritable,
                     recipient.snapshots(),
                     recipient::truncate,
+                    _ -> DocumentStream.of(List.of()),
                     recipient.diskMonitor(),
                     recipient.taskRunner(),
                     clock))) {

@@ -206,10 +206,10 @@ class SearchTest {
     @Test
     void errorsNameWhatIsWrong() {
         Map.of(
-                        "{$search: {text: {path: 'title', query: 'a', synonyms: 's'}}}",
-                        "'synonyms'",
-                        "{$search: {autocomplete: {}}}",
-                        "'autocomplete'",
+                        "{$search: {text: {path: 'title', query: 'a', score: {function: {}}}}}",
+                        "'function'",
+                        "{$search: {embeddedDocument: {}}}",
+                        "'embeddedDocument'",
                         "{$search: {exists: {path: 'n', score: {boost: {value: 1e38}}}}}",
                         "must not multiply",
                         "{$search: {index: 'none', exists: {path: 'n'}}}",

@@ -208,6 +208,26 @@ class VisibilityTest {
 
     @ParameterizedTest
     @MethodSource("servers")
+    void onlyAReaderOfASynonymCollectionCanPutItIntoAnIndex(Server server) {
+        run(server.root, "{insert: 'goods', documents: [{t: 'chair'}]}");
+        run(server.root, "{insert: 'terms', documents: [{mappingType: 'equivalent', synonyms: ['seat', 'chair']}]}");
+        String grant = "{grantPrivilegesToRole: 'acme', privileges: [{resource: {db: 'd', collection: 'goods'},"
+                + " actions: ['find', 'createSearchIndexes', 'updateSearchIndex']}]}";
+        run(server.root, grant);
+        String definition = "definition: {mappings: {dynamic: true},"
+                + " synonyms: [{name: 's', analyzer: 'lucene.standard', source: {collection: 'terms'}}]}";
+        String create = "{createSearchIndexes: 'goods', indexes: [{" + definition + "}]}";
+        String search = aggregate("goods", "{$search: {text: {path: 't', query: 'seat', synonyms: 's'}}}", "");
+        Awaiting.await(() -> code(server.tenant, "{count: 'goods'}") == 0);
+        assertThat(code(server.tenant, create)).isEqualTo(13);
+        run(server.root, create);
+        assertThat(code(server.tenant, "{updateSearchIndex: 'goods', name: 'default', " + definition + "}"))
+                .isEqualTo(13);
+        assertThat(rows(server.tenant, search)).hasSize(1);
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
     void aCollationCannotWidenAView(Server server) {
         for (String view : List.of("acme", "byRole")) {
             for (String template : List.of(

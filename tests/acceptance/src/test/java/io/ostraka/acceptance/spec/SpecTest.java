@@ -70,7 +70,9 @@ class SpecTest {
             "$listLocalSessions",
             "$listSearchIndexes",
             "$rankFusion",
+            "$scoreFusion",
             "$search",
+            "$searchMeta",
             "$vectorSearch",
             "$listSessions",
             "$shardedDataDistribution");

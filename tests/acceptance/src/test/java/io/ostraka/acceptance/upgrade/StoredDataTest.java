@@ -184,6 +184,10 @@ class StoredDataTest {
 
             recipient.getDatabase("shop").createCollection("c");
             recipient.getDatabase("SHOP").createCollection("c");
+            Document suggestions = Document.parse("{mappings: {fields: {text: {type: 'autocomplete'}}}}");
+            assertThatThrownBy(() ->
+                            client.getDatabase("old").getCollection("ranged").createSearchIndex(suggestions))
+                    .hasMessageContaining("'autocomplete' in a search index needs data format 8");
 
             Admin admin = new Admin(client);
             admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");

@@ -3,9 +3,12 @@ package io.ostraka.command.request.catalog;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import java.util.List;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -33,6 +36,23 @@ public record SearchIndexRequest(Namespace namespace, BsonDocument command) {
 
     public static SearchIndexRequest parseDrop(Fields fields) {
         return parse(fields, "name", "id");
+    }
+
+    /** Returns the synonym collections that the definitions name, whether or not the definitions are valid. */
+    public List<String> synonymCollections() {
+        Stream<BsonValue> indexes = command.containsKey("indexes") ? children(command, "indexes") : Stream.of(command);
+        return indexes.flatMap(index -> children(index, "definition"))
+                .flatMap(definition -> children(definition, "synonyms"))
+                .flatMap(mapping -> children(mapping, "source"))
+                .flatMap(source -> children(source, "collection"))
+                .filter(BsonValue::isString)
+                .map(name -> name.asString().getValue())
+                .toList();
+    }
+
+    private static Stream<BsonValue> children(BsonValue parent, String name) {
+        BsonValue child = parent instanceof BsonDocument document ? document.get(name) : null;
+        return child instanceof BsonArray array ? array.stream() : Stream.ofNullable(child);
     }
 
     private static SearchIndexRequest parse(Fields fields, String... strings) {

@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.DefinitionLimit;
@@ -24,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 /** Changes and lists the search indexes of a member's collections. Builds run in the background. */
 @NullMarked
 public record SearchIndexCommands(
-        IntSupplier format, Snapshots snapshots, WriteChecks checks, CollectionWriter collections) {
+        IntSupplier format, Ids ids, Snapshots snapshots, WriteChecks checks, CollectionWriter collections) {
     public List<Command<?>> all() {
         return List.of(
                 CatalogSpecs.CREATE_SEARCH_INDEXES.handle(this::run),
@@ -34,8 +35,7 @@ public record SearchIndexCommands(
 
     private BsonDocument run(SearchIndexRequest request, Operation operation) {
         Namespace namespace = request.namespace();
-        SearchIndexChange change = new SearchIndexChange(namespace, request.command());
-        SearchIndexChange.checkFormat(format.getAsInt());
+        SearchIndexChange change = new SearchIndexChange(namespace, request.command()).prepare(format.getAsInt(), ids);
         checks.guard().arrive(operation, namespace);
         var _ = collections.change(namespace, operation, (unit, existing) -> {
             checks.checkDdl(operation, namespace, existing);
@@ -48,7 +48,11 @@ public record SearchIndexCommands(
             unit.changes().catalog(new CatalogChange.SetOptions(entry.ident(), options));
             return true;
         });
-        return change.reply();
+        return change.reply(snapshots
+                .catalog()
+                .find(namespace)
+                .map(CollectionEntry::options)
+                .orElseGet(BsonDocument::new));
     }
 
     /** Returns the documents of {@code $listSearchIndexes}. */

@@ -37,12 +37,13 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.EventPipeline;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.SearchMetaVariable;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentFragments;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.search.RankFusion;
+import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Map;
@@ -203,9 +204,9 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         return cursor(resolved(asked, operation), operation).documents();
     }
 
-    /** Expands {@code $rankFusion}, and rewrites a request on a view to use the underlying collection. */
+    /** Expands a fusion, and rewrites a request on a view to use the underlying collection. */
     AggregateRequest resolved(AggregateRequest asked, Operation operation) {
-        AggregateRequest request = asked.withPipeline(RankFusion.expand(asked.collection(), asked.pipeline()));
+        AggregateRequest request = asked.withPipeline(HybridSearch.expand(asked.collection(), asked.pipeline()));
         Optional<ResolvedView> view =
                 request.collection().flatMap(name -> reading.view(operation, new Namespace(request.database(), name)));
         if (view.isEmpty()) {
@@ -232,7 +233,8 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext plain = reading.spilling(
                 contexts.create(puller).with(collation(request, operation)), request.allowDiskUse(), operation);
-        Pipeline pipeline = Pipeline.optimized(request.pipeline(), Variables.of(request.let(), plain));
+        Variables variables = Variables.of(request.let(), plain);
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
         if (request.collection().isEmpty() && !pipeline.hasOwnDocuments()) {
             throw INVALID_NAMESPACE.because(
                     "{aggregate: 1} is not valid for '%s'; a collection is required.",
@@ -254,13 +256,27 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                             .find(request.namespace())
                             .flatMap(CollectionEntry::ownership)
                             .isPresent();
-            DocumentStream documents = stream(request, pipeline, opened, context, operation);
+            DocumentStream documents =
+                    stream(request, withSearchMeta(request, pipeline, variables, context), opened, context, operation);
             return new DocumentCursor(
                     joinsOnKey ? DocumentFragments.split(documents, context) : documents, opened, puller);
         } catch (RuntimeException e) {
             opened.close();
             throw e;
         }
+    }
+
+    /** Returns the pipeline with the value of {@code $$SEARCH_META}. A router has already sent that of all shards. */
+    static Pipeline withSearchMeta(AggregateRequest request, Pipeline parsed, Variables variables, RunContext context) {
+        if (variables.hasSearchMeta() || !SearchMetaVariable.isNeeded(request.pipeline())) {
+            return parsed;
+        }
+        return Pipeline.optimized(
+                request.pipeline(),
+                SearchMetaVariable.bind(
+                        request.pipeline(),
+                        variables,
+                        stages -> context.foreign().read(request.collection(), stages, new BsonDocument())));
     }
 
     private SnapshotOpener.Opened open(
@@ -300,7 +316,13 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                 throw ErrorCode.BAD_VALUE.because("A search stage cannot have a hint");
             }
             return pipeline.open(
-                    reading.search(opened.collection(), pipeline.search().get(), context, operation), context);
+                    reading.search(
+                            opened.snapshot(),
+                            opened.collection(),
+                            pipeline.search().get(),
+                            context,
+                            operation),
+                    context);
         }
         Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, opened.collection());
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);

@@ -19,6 +19,7 @@ import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.KeyJoins;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.pipeline.SearchMetaVariable;
 import io.ostraka.query.pipeline.ViewBoundary;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.run.ChargedStream;
@@ -132,7 +133,12 @@ public final class ForeignReads implements ForeignCollections {
         });
         List<RawDocument> all = shown.map(resolved -> ViewBoundary.join(resolved.pipeline(), stages, let.keySet()))
                 .orElse(stages);
-        Pipeline pipeline = Pipeline.optimized(all, Variables.of(let, context));
+        Optional<String> searched =
+                shown.map(resolved -> resolved.source().collection()).or(() -> collection);
+        Pipeline pipeline = Pipeline.optimized(
+                all,
+                SearchMetaVariable.bind(
+                        all, Variables.of(let, context), counting -> read(searched, counting, new BsonDocument())));
         if (collection.isEmpty()) {
             return ChargedStream.ofPipeline(pipeline.open(DocumentStream.of(List.of()), own), all, let, own);
         }
@@ -140,7 +146,8 @@ public final class ForeignReads implements ForeignCollections {
         permit.check(source);
         Optional<ReadableCollection> stored = snapshot.readable(source).filter(entry -> !entry.isView());
         if (pipeline.search().isPresent()) {
-            DocumentStream found = opener.search(stored, pipeline.search().get(), own, operation);
+            DocumentStream found =
+                    opener.search(snapshot, stored, pipeline.search().get(), own, operation);
             return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own);
         }
         Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, stored);

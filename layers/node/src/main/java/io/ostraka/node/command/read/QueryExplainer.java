@@ -153,7 +153,10 @@ public final class QueryExplainer {
                     .filter(_ ->
                             !pipeline.hasOwnDocuments() && pipeline.search().isEmpty())
                     .flatMap(entry -> PipelinePlan.of(opened.snapshot(), entry, selection, pushdown.rest()));
-            Pipeline rest = special.map(PipelinePlan::rest).orElse(pushdown.rest());
+            Pipeline rest = special.map(PipelinePlan::rest)
+                    .orElseGet(() -> verbosity == QUERY_PLANNER
+                            ? pushdown.rest()
+                            : AggregateCommand.withSearchMeta(request, pushdown.rest(), variables, context));
             CountedPipeline counted = new CountedPipeline(rest.withoutWriter(), clock::nanos);
             if (special.isEmpty()
                     && PushedStages.covers(rest)
@@ -172,7 +175,11 @@ public final class QueryExplainer {
                 if (verbosity != QUERY_PLANNER) {
                     counted.run(
                             reading.search(
-                                    opened.collection(), pipeline.search().get(), context, operation),
+                                    opened.snapshot(),
+                                    opened.collection(),
+                                    pipeline.search().get(),
+                                    context,
+                                    operation),
                             context);
                 }
             } else if (!pipeline.hasOwnDocuments()) {

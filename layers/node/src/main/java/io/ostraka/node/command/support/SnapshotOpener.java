@@ -284,15 +284,20 @@ public final class SnapshotOpener {
                 .map(BsonTimestamp.class::cast);
     }
 
-    /** Runs a search stage. Search indexes have no history, so they serve neither transactions nor snapshot reads. */
+    /** Runs a search stage. Search indexes have little history: enough for a causal read, but not for transactions or snapshot reads. */
     public DocumentStream search(
-            Optional<ReadableCollection> collection, SearchQuery query, RunContext context, Operation operation) {
+            Snapshot snapshot,
+            Optional<ReadableCollection> collection,
+            SearchQuery query,
+            RunContext context,
+            Operation operation) {
         operation.refuseInTransaction(query.stageName());
         if (time(operation, "atClusterTime").isPresent()) {
             throw INVALID_OPTIONS.because("%s does not support readConcern level snapshot", query.stageName());
         }
+        Optional<Snapshot> past = RouterTimestamp.SNAPSHOT.of(operation).map(_ -> snapshot);
         return collection
-                .map(found -> snapshots.search().search(found, query, context))
+                .map(found -> snapshots.search().search(found, past, query, context))
                 .orElseGet(() -> DocumentStream.of(List.of()));
     }
 

@@ -87,13 +87,16 @@ public final class ChangeCollectionCommand {
                 .ddl(row, operation)
                 .run(
                         request.command(),
-                        command -> runOnShards(
-                                command.equals(request.command())
-                                                && !command.getFirstKey().equals("createIndexes")
-                                        ? row
-                                        : current(row),
-                                command,
-                                operation));
+                        command -> SearchIndexChange.isOne(command)
+                                ? changeSearchIndexes(row, command, operation)
+                                : runOnShards(
+                                        command.equals(request.command())
+                                                        && !command.getFirstKey()
+                                                                .equals("createIndexes")
+                                                ? row
+                                                : current(row),
+                                        command,
+                                        operation));
     }
 
     /** Returns a collection whose generation may have changed with its global indexes, but not for another reason. */
@@ -137,17 +140,34 @@ public final class ChangeCollectionCommand {
                                 () -> confirmIndexes(row, command, operation))
                         .orElseThrow(() -> e);
             }
-            if (e.code() == ErrorCode.RESHARD_COLLECTION_IN_PROGRESS && SearchIndexChange.isOne(command)) {
-                // Applications create their indexes at startup, and expect IndexAlreadyExists.
-                ShardId owner = changes.owners(row.namespace(), row.generation())
-                        .iterator()
-                        .next();
-                ShapeReply shape = ShapeReply.parse(shards.call(
-                        owner, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()));
-                var _ = new SearchIndexChange(row.namespace(), command).applyTo(shape.options());
-            }
             throw e;
         }
+    }
+
+    /** Repeating a definition also succeeds during a resharding, because applications create their indexes at startup. */
+    private BsonDocument changeSearchIndexes(CollectionRow row, BsonDocument command, Operation operation) {
+        SearchIndexChange change = new SearchIndexChange(row.namespace(), command);
+        Optional<CommandException> resharding = Optional.empty();
+        try {
+            BsonDocument reply = runOnShards(row, command, operation);
+            if (!command.getFirstKey().equals(SearchIndexChange.CREATE)) {
+                return reply;
+            }
+        } catch (CommandException e) {
+            if (e.code() != ErrorCode.RESHARD_COLLECTION_IN_PROGRESS) {
+                throw e;
+            }
+            resharding = Optional.of(e);
+        }
+        ShardId owner =
+                changes.owners(row.namespace(), row.generation()).iterator().next();
+        BsonDocument options = ShapeReply.parse(shards.call(
+                        owner, new ShapeRequest(row.namespace(), row.uuid()).toBson(), operation.deadline()))
+                .options();
+        if (resharding.isPresent() && !change.applyTo(options).equals(options)) {
+            throw resharding.get();
+        }
+        return new BsonDocument("replies", new BsonDocument(owner.name(), change.reply(options)));
     }
 
     /** The index names in a {@code dropIndexes} command; empty if it does not select by name. */

@@ -55,7 +55,9 @@ final class GlobalIndexDdl {
     /** Runs a command. {@code locally} runs what remains of it on the shards, and returns their replies. */
     BsonDocument run(BsonDocument command, UnaryOperator<BsonDocument> locally) {
         if (SearchIndexChange.isOne(command)) {
-            SearchIndexChange.checkFormat(services.store().formatVersion());
+            return locally.apply(new SearchIndexChange(namespace, command)
+                    .prepare(services.store().formatVersion(), services.ids())
+                    .command());
         }
         if (collection.isUnsplittable()) {
             return locally.apply(command);

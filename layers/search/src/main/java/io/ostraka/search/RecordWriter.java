@@ -1,0 +1,44 @@
+package io.ostraka.search;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.search.Mappings;
+import java.io.IOException;
+import org.apache.lucene.index.IndexWriter;
+import org.apache.lucene.index.IndexWriterConfig;
+import org.apache.lucene.util.BytesRef;
+import org.jspecify.annotations.NullMarked;
+
+/** Puts records into a Lucene index, replacing their earlier versions. */
+@NullMarked
+record RecordWriter(IndexWriter writer, DynamicFields fields) {
+    /** The JVM indexes one larger document at a time, since each can take its whole {@link DocumentBudget}. */
+    private static final int LARGE_DOCUMENT_BYTES = 256 << 10;
+
+    static final Object LARGE_DOCUMENTS = new Object();
+
+    static IndexWriterConfig config(Mappings mappings) {
+        return new IndexWriterConfig(Analyzers.OF_WRITER)
+                .setCodec(new SearchCodec(mappings))
+                .setCommitOnClose(false)
+                .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS)
+                .setMaxFullFlushMergeWaitMillis(0);
+    }
+
+    void put(long number, BytesRef shardKey, RawDocument document) throws IOException {
+        if (document.size() <= LARGE_DOCUMENT_BYTES) {
+            write(number, shardKey, document);
+            return;
+        }
+        synchronized (LARGE_DOCUMENTS) {
+            write(number, shardKey, document);
+        }
+    }
+
+    private void write(long number, BytesRef shardKey, RawDocument document) throws IOException {
+        try {
+            writer.updateDocument(IndexFields.number(number), DocumentMapper.map(fields, number, shardKey, document));
+        } catch (DocumentBudget.ExceededException _) {
+            writer.updateDocument(IndexFields.number(number), DocumentMapper.oversized(fields, number, shardKey));
+        }
+    }
+}
