@@ -176,7 +176,7 @@ final class DefinitionParser {
         }
         SearchOptions earlier =
                 fields.computeIfAbsent(path, _ -> new HashMap<>()).put(type, field);
-        if (earlier != null && !type.equals("document") && !earlier.isSameAs(field)) {
+        if (earlier != null && !type.equals("document") && (type.equals("string") || !earlier.isSameAs(field))) {
             throw mappedTwice(path);
         }
         if (fields.size() > MAX_FIELDS) {
