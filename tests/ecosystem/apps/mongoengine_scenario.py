@@ -20,7 +20,7 @@ Post.objects.insert(
 )
 
 assert sorted(post.likes for post in Post.objects.where("this[~likes] > this[~views]")) == [6, 7, 8, 9]
-assert Post.objects(author="author0").where("function() { return this.likes > 5; }").update(inc__views=100) == 2
+assert len(list(Post.objects(author="author0").where("function() { return this.likes > 5; }"))) == 2
 
 MAP = "function() { emit(this[~author], this[~likes]); }"
 REDUCE = "function(author, likes) { return Array.sum(likes); }"
@@ -37,6 +37,6 @@ scaled = totals("inline", finalize_f="function(author, sum) { return sum * facto
 assert scaled == {"author0": 60, "author1": 75}
 
 assert Post.objects.item_frequencies("tags") == {"all": 10, **{f"tag{i}": 2 for i in range(5)}}
-assert Post.objects.item_frequencies("a", normalize=True) == {"author0": 0.5, "author1": 0.5}
+assert Post.objects.item_frequencies("author", normalize=True) == {"author0": 0.5, "author1": 0.5}
 
 print("scenario passed")

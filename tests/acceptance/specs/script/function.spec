@@ -248,3 +248,4 @@ values
   { $function: { body: "function(x) { return x; }", args: [], lang: "js", x: 1 } } -> null
   { $cond: [false, { $function: { body: "function() {", args: [], lang: "js" } }, 1] } -> 1
   { $function: { body: "function(x) { return { a: x }; }", args: [{ y: ["$i"] }], lang: "js" } } -> { a: { y: [5.0] } }
+  { $function: { body: "function() { return tojson(new Date(0)); }", args: [], lang: "js" } } -> "ISODate(\"1970-01-01T00:00:00Z\")"

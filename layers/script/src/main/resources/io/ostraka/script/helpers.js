@@ -20,7 +20,7 @@ function formatObject(object, indent = '', oneLine = false) {
 function format(value, indent, oneLine) {
   if (typeof value === 'string') return toJsonText(value);
   if (typeof value?.tojson === 'function') return value.tojson();
-  if (value instanceof Date) return `ISODate("${value.toJSON()}")`;
+  if (value instanceof Date) return `ISODate("${String(value.toJSON()).replace('.000Z', 'Z')}")`;
   return typeof value !== 'object' || value === null || value instanceof RegExp
     ? String(value)
     : formatObject(value, indent, oneLine);

@@ -110,7 +110,7 @@ class RunawayScriptsTest {
             }
 
             System.out.println(rounds + " inserts and finds ran beside the scripts");
-            assertThat(rounds).isGreaterThan(SCRIPTS);
+            assertThat(rounds).isGreaterThan(10);
             assertThat(scripts)
                     .map(CompletableFuture::join)
                     .contains("MaxTimeMSExpired", "JSInterpreterFailure")

@@ -26,6 +26,7 @@ import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.extension.ExtendWith;
 import org.junit.jupiter.api.io.TempDir;
@@ -206,6 +207,24 @@ class ShardedScriptsTest {
         assertThatThrownBy(() -> run(MAP_REDUCE + "'out'}")).hasMessageContaining("sharded");
         assertThat(database.getCollection("out").distinct("value", Double.class))
                 .containsExactly((double) DOCUMENTS);
+    }
+
+    @Test
+    @Tag("long")
+    void largeValuesPassThroughScriptsUpToTheSizeOfADocument() {
+        collection.insertOne(new Document("_id", -1).append("text", "x".repeat(12 << 20)));
+        String call = "{$match: {_id: -1}}, {$project: {text: {$function: {body: '%s', args: ['$text'], lang: 'js'}}}}";
+
+        assertThat(aggregate(call.replace("%s", "arguments[0]")).getFirst().getString("text"))
+                .hasSize(12 << 20);
+        assertThatThrownBy(() -> aggregate(call.replace("%s", "arguments[0] + arguments[0].slice(7e6)")))
+                .hasMessageContaining("BSONObjectTooLarge");
+        // Each shard has more values for the key than it keeps unreduced.
+        assertThat(
+                        run("{mapReduce: 'c', query: {n: {$gte: 0}}, map: 'emit(1, {n: 1, padding: \"x\".repeat(7e5)})', out: {inline: 1},"
+                                        + " reduce: 'function(k, v) { return {n: Array.sum(v.map(each => each.n))}; }'}")
+                                .getList("results", Document.class))
+                .containsExactly(Document.parse("{_id: 1.0, value: {n: 30.0}}"));
     }
 
     @Test
