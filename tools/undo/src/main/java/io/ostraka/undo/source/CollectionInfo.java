@@ -96,7 +96,13 @@ public record CollectionInfo(RawBsonDocument stored) {
     /** Returns the search indexes as {@code createSearchIndexes} takes them. */
     public List<BsonDocument> searchIndexes() {
         return Bsons.documents(stored, "searchIndexes").stream()
-                .map(index -> Bsons.without(index, List.of("version")))
+                .map(index -> doc(
+                        "name",
+                        text(index, "name"),
+                        "type",
+                        text(index, "type"),
+                        "definition",
+                        index.getDocument("definition")))
                 .toList();
     }
 
