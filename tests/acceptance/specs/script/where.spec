@@ -44,6 +44,23 @@ finds
   { $where: "fullObject" } -> [1, 2, 3, 4]
   { $where: "function() { for (var f in this) if (f == \"o\") return true; }" } -> [3]
   { $where: "this.n == 1; this.n == 2" } -> [2]
+  { $where: "var x = this.n\n - 1" } -> []
+  { $where: "var x = this.n\n + 1\nx == 2" } -> [1]
+  { $where: "var x = 1; this.n\n- 1 == 0" } -> [1]
+  { $where: "var x\n-this.n == -1" } -> [1]
+  { $where: "if (false) {} (this.n == 1)" } -> [1]
+  { $where: "var t = [[0, 1]]; t[0]\n[1] == this.n" } -> [1]
+  { $where: "var x = 1; // a; b\nthis.n == x" } -> [1]
+  { $where: "var x = 1; /* ; */ this.k != \"http://a;b\" && this.n == x" } -> [1]
+  { $where: "var x = 1; { x }" } -> []
+  { $where: "function g(d) { return d.n == 1; }; g(this)" } -> [1]
+  differs Where scripts run
+  { $where: "this.n == 2; // c" } -> [2]
+  differs Where scripts run
+  { $where: "var x = 2; this.n == x // a; b" } -> [2]
+  { $where: "/(a)|(b)/.test(this.k) && RegExp.$1 === \"\" && RegExp.$2 == \"b\"" } -> [2]
+  { $where: "\"x1-2y\".match(/(\\d)-(\\d)/) && NumberLong(RegExp.$1) + NumberLong(RegExp.$2) == this.n" } -> [3]
+  { $where: "(\"<\" + this.k + \">\").replace(/(b)/g, \"\"); RegExp.leftContext + RegExp.lastMatch + RegExp.lastParen + RegExp.rightContext == \"<bb>\" && this.n < 3" } -> [2]
   { $where: "functional = 1" } -> [1, 2, 3, 4]
   { $where: { $code: "this.n == 1" } } -> [1]
   { $where: { $code: "this.n == k", $scope: { k: 1 } } } -> fails Location4649201

@@ -120,3 +120,22 @@ defineHidden(RegExp.prototype, {
 defineHidden(RegExp, {
   escape: text => text.replace(/[^\w\u0080-\uffff]/g, '\\$&'),
 });
+
+// RegExp.$1 and its like describe the latest match. Recording it is slow, so only a script that names them gets them.
+function defineLegacyRegExpProperties() {
+  let latest = { groups: [''], index: 0, input: '' };
+  defineHidden(RegExp.prototype, {
+    exec(text) {
+      const match = nativeExec.call(this, text);
+      if (match) latest = { groups: [...match], index: match.index, input: match.input };
+      return match;
+    },
+  });
+  const define = (names, get) => names.forEach(name => Object.defineProperty(RegExp, name, { get }));
+  for (let group = 1; group <= 9; group++) define([`$${group}`], () => latest.groups[group] ?? '');
+  define(['input', '$_'], () => latest.input);
+  define(['lastMatch', '$&'], () => latest.groups[0]);
+  define(['lastParen', '$+'], () => latest.groups.slice(1).at(-1) ?? '');
+  define(['leftContext', '$`'], () => latest.input.slice(0, latest.index));
+  define(['rightContext', "$'"], () => latest.input.slice(latest.index + latest.groups[0].length));
+}

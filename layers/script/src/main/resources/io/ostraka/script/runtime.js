@@ -24,24 +24,52 @@ function tryCompile(body) {
   }
 }
 
-// Statements return the value of the last one, if that is an expression.
+const LEADING_BLANKS = /^(?:\s|\/\/.*|\/\*[^]*?\*\/)*/;
+const NOT_AN_EXPRESSION = /^(?:[{}]|(?:var|let|const|if|else|for|while|do|return|function|class)(?![\w$]))/;
+
+// Whether a statement starts at `tail`. A line that starts like an operator continues an expression, if there is one.
+function startsStatement(head, tail) {
+  return tryCompile(head) && !(/^(?:[([`/]|\+(?!\+)|-(?!-))/.test(tail) && tryCompile(`${head}\n* 1`));
+}
+
+// Statements return the value of the last one, if that is an expression. Compiling is slow, so the cheap tests come first.
 function compileStatements(source) {
   const expression = tryCompile(`return (${source}\n)`);
   if (expression) return expression;
   const statements = new Function(source);
-  for (const { index } of source.matchAll(/[;}\n]/g)) {
+  for (const { index } of [...source.matchAll(/[;}\n]/g)].reverse()) {
     const head = source.slice(0, index + 1);
-    const returning = tryCompile(`${head};return (${source.slice(index + 1)}\n)`);
-    if (returning && tryCompile(head)) return returning;
+    const tail = source.slice(index + 1).replace(LEADING_BLANKS, '');
+    if (tail === '') {
+      const uncommented = withoutSemicolons(head);
+      if (uncommented !== source && tryCompile(head)) return compileStatements(uncommented);
+    } else if (!NOT_AN_EXPRESSION.test(tail) && tryCompile(`return (${tail}\n)`) && startsStatement(head, tail)) {
+      // This fails if the head ends inside a line comment.
+      const returning = tryCompile(`${head};return (${tail}\n)`);
+      if (returning) return returning;
+    }
   }
   return statements;
 }
 
+// Statements can start with the declaration of a function.
+function compileFunction(source) {
+  try {
+    return evaluate(`(${source}\n)`);
+  } catch (error) {
+    if (!tryCompile(source)) throw error;
+    return compileStatements(source);
+  }
+}
+
+const LEGACY_REGEXP_PROPERTY = /RegExp\s*(?:\[|\.\s*(?:\$|input|last|left|right))/;
+
 function compile(text) {
   const source = withoutSemicolons(text);
   if (source === '') throw new SyntaxError('the script is empty');
-  const compiled = FUNCTION_START.test(source) ? evaluate(`(${source}\n)`) : compileStatements(source);
+  const compiled = FUNCTION_START.test(source) ? compileFunction(source) : compileStatements(source);
   if (typeof compiled !== 'function') fail(10232, 'not a function');
+  if (LEGACY_REGEXP_PROPERTY.test(source) && !('$1' in RegExp)) defineLegacyRegExpProperties();
   return compiled;
 }
 

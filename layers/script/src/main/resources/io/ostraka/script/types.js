@@ -20,6 +20,12 @@ function fail(code, message) {
   throw error;
 }
 
+// Tests a text without changing RegExp.$1 and its like.
+const nativeExec = RegExp.prototype.exec;
+function matches(pattern, text) {
+  return nativeExec.call(pattern, text) !== null;
+}
+
 function defineHidden(object, members) {
   for (const key of Reflect.ownKeys(members)) {
     Object.defineProperty(object, key, { ...Object.getOwnPropertyDescriptor(members, key), enumerable: false });
@@ -50,7 +56,7 @@ defineType(NumberInt, {
 // The value is a string of digits.
 function NumberLong(value = 0) {
   const given = value instanceof NumberLong ? value[VALUE] : value;
-  const valid = typeof given === 'string' ? /^[-+]?\d{1,40}$/.test(given) : Number.isInteger(Number(given));
+  const valid = typeof given === 'string' ? matches(/^[-+]?\d{1,40}$/, given) : Number.isInteger(Number(given));
   const exact = valid ? BigInt(typeof given === 'object' ? Number(given) : given) : undefined;
   if (!valid || BigInt.asIntN(64, exact) !== exact) {
     fail(BAD_VALUE, `NumberLong needs a 64-bit integer, not ${given}`);
@@ -86,7 +92,7 @@ defineType(NumberDecimal, {
 function ObjectId(value = host('objectId')) {
   const hex = value instanceof ObjectId ? value[VALUE] : String(value);
   if (hex.length !== 24) fail(10448, 'invalid object id: length');
-  if (!/^[0-9a-f]*$/i.test(hex)) fail(10430, 'invalid object id: not hex');
+  if (!matches(/^[0-9a-f]*$/i, hex)) fail(10430, 'invalid object id: not hex');
   return wrap(ObjectId, hex.toLowerCase());
 }
 defineType(ObjectId, {
@@ -119,7 +125,7 @@ function BinData(type, base64) {
   if (!Number.isInteger(type) || type < 0 || type > 255) {
     fail(BAD_VALUE, 'BinData subtype must be a Number between 0 and 255 inclusive');
   }
-  if (typeof base64 !== 'string' || base64.length % 4 !== 0 || !/^[A-Za-z0-9+/]*={0,2}$/.test(base64)) {
+  if (typeof base64 !== 'string' || base64.length % 4 !== 0 || !matches(/^[A-Za-z0-9+/]*={0,2}$/, base64)) {
     fail(10270, 'invalid base64');
   }
   return wrap(BinData, { type, base64 });
@@ -143,7 +149,7 @@ defineHidden(BinData.prototype, {
 });
 
 function HexData(type, hex) {
-  if (typeof hex !== 'string' || hex.length % 2 !== 0 || !/^[0-9a-f]*$/i.test(hex)) {
+  if (typeof hex !== 'string' || hex.length % 2 !== 0 || !matches(/^[0-9a-f]*$/i, hex)) {
     fail(BAD_VALUE, 'Invalid hex string');
   }
   return BinData(type, hex && host('toBase64', hex));
