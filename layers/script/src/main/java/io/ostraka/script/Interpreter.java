@@ -2,6 +2,7 @@ package io.ostraka.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ostraka.core.memory.MemoryAccount;
 import io.roastedroot.quickjs4j.core.Engine_ModuleExports;
 import io.roastedroot.quickjs4j.core.JavyPluginModule;
 import org.jspecify.annotations.NullMarked;
@@ -75,6 +76,8 @@ final class Interpreter {
             return SystemCalls.call(name, arguments, memory, host::wallMillis);
         }
         StackHeadroom.require();
+        // The argument and what the host derives from it are copies outside the interpreter's memory.
+        MemoryAccount.current().holdDocument((int) arguments[5]);
         byte[] answer = host.call(
                         memory.readString((int) arguments[2], (int) arguments[3]),
                         memory.readString((int) arguments[4], (int) arguments[5]))

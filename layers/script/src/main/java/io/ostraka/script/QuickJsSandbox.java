@@ -25,8 +25,8 @@ public final class QuickJsSandbox implements Sandbox {
     private final ScriptLimits limits;
     private final HostFunctions hostFunctions;
 
-    /** By script or scope. */
-    private final SequencedMap<Object, Realm> realms = new LinkedHashMap<>();
+    /** The key of a shared realm has only the scope. Unlike the scope itself, it is cheap to hash. */
+    private final SequencedMap<Script, Realm> realms = new LinkedHashMap<>();
 
     /** Creates a sandbox whose {@code version()} returns {@code version}. The first call in this JVM loads the interpreter. */
     public QuickJsSandbox(Operation operation, Ids ids, String version) {
@@ -73,7 +73,7 @@ public final class QuickJsSandbox implements Sandbox {
     }
 
     private Realm realm(Script script) {
-        Object key = script.scope().isEmpty() ? script : script.scope();
+        Script key = script.scope().isEmpty() ? script : new Script("", script.scope());
         Realm realm = realms.get(key);
         if (realm == null) {
             // Scripts are called in turn, so evicting the newest realm keeps the others in use.

@@ -56,7 +56,6 @@ final class ResultReader {
 
     /** Reads one value. As in MongoDB, a top-level {@code undefined} is null and a new object starts with its {@code _id}. */
     static BsonValue read(String text, Map<Integer, RawDocument> originals) {
-        MemoryAccount.current().holdDocument(text.length());
         BsonValue value = new ResultReader(text, originals).value(0);
         return value instanceof BsonUndefined ? BsonNull.VALUE : value;
     }

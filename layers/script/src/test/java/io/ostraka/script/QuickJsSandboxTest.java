@@ -8,6 +8,7 @@ import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
@@ -16,20 +17,30 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.script.Sandbox;
 import io.ostraka.core.script.Script;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.query.accumulator.ReduceAccumulator;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.CountDownLatch;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
+import org.bson.BsonJavaScript;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
@@ -89,6 +100,76 @@ class QuickJsSandboxTest {
         operation.kill(INTERRUPTED.because("killed"));
 
         assertThat(failure(sandbox, "while (true) {}").code()).isEqualTo(INTERRUPTED);
+    }
+
+    @Test
+    @Timeout(60)
+    void spinningScriptsOnVirtualThreadsTakeTurns() throws InterruptedException {
+        int count = 2 * Runtime.getRuntime().availableProcessors() + 1;
+        Operation[] spinning = new Operation[count];
+        CountDownLatch compiled = new CountDownLatch(count);
+        List<CompletableFuture<CommandException>> failures = new ArrayList<>();
+        for (int i = 0; i < count; i++) {
+            spinning[i] = Operation.ofProcess("find", "test", Deadline.never(Clock.SYSTEM));
+            Sandbox own = sandbox(spinning[i]);
+            failures.add(CompletableFuture.supplyAsync(
+                    () -> {
+                        own.compile(new Script("while (true) {}"));
+                        compiled.countDown();
+                        return failure(own, "while (true) {}");
+                    },
+                    Thread::startVirtualThread));
+        }
+
+        // More scripts than carriers start, and another virtual thread still runs.
+        compiled.await();
+        CompletableFuture.runAsync(
+                        () -> Stream.of(spinning).forEach(each -> each.kill(INTERRUPTED.because("killed"))),
+                        Thread::startVirtualThread)
+                .join();
+
+        assertThat(failures).map(each -> each.join().code()).containsOnly(INTERRUPTED);
+    }
+
+    @Test
+    void theArgumentOfAGlobalFunctionIsCharged() {
+        var _ = account.call(() -> run(sandbox, "hex_md5('x'.repeat(1 << 19))"));
+
+        assertThat(account.held(MemoryUse.DOCUMENTS)).isGreaterThan(1 << 20);
+    }
+
+    @Test
+    void aLongScriptIsNotCompiledOncePerStatement() {
+        String statements = IntStream.range(0, 40)
+                .mapToObj(i -> "var v" + i + " = " + i + ";\n")
+                .collect(Collectors.joining("", "", "return v1"));
+        // Stored code is compiled when it is called, so its caller can count the compilations.
+        Script counter = new Script("function(code) { var count = 0, compile = Function;"
+                + " Function = function(body) { count++; return compile(body); }; return [code(), count]; }");
+
+        assertThat(sandbox.call(counter, List.of(new BsonJavaScript(statements))))
+                .isEqualTo(BsonArray.parse("[1.0, 2.0]"));
+    }
+
+    @Test
+    @Tag("long")
+    void aLargeReducedValueIsNotReducedAgainForEachValue() {
+        // The text makes each result larger than a batch.
+        Script reduce = new Script("function(key, values) { globalThis.calls = (globalThis.calls ?? 0) + 1;"
+                + " return {calls, text: 'x'.repeat(4.2e6)}; }");
+        ReduceAccumulator accumulator = new ReduceAccumulator(reduce);
+        Operation roomy = Operation.ofProcess("mapReduce", "test", Deadline.never(Clock.SYSTEM));
+
+        BsonValue result = Scripts.enabled(this::sandbox, _ -> DataFormat.LATEST)
+                .run(roomy, () -> {
+                    for (int length : List.of(5 << 20, 1, 1, 1)) {
+                        accumulator.add(new BsonDocument("k", new BsonDouble(1))
+                                .append("v", new BsonString("x".repeat(length))));
+                    }
+                    return accumulator.result();
+                });
+
+        assertThat(result.asDocument().get("calls")).isEqualTo(new BsonDouble(2));
     }
 
     @Test

@@ -20,13 +20,14 @@ public final class ReduceAccumulator implements Accumulator {
     /** Takes <code>{body, ostrakaScope, input}</code>. */
     public static final String NAME = "$ostrakaReduce";
 
-    /** More values of one key are reduced early, so that they fit into the sandbox. */
-    private static final long MAX_PENDING_BYTES = 4 << 20;
+    /** More values of one key are reduced early, so that a call stays within the sandbox's memory and time. */
+    private static final long MAX_PENDING_HEAP_BYTES = 4 << 20;
 
     private final Script reduce;
     private final List<BsonValue> values = new ArrayList<>();
     private final ValueSize size = new ValueSize("mapReduce");
     private BsonValue key = BsonNull.VALUE;
+    private long reducedHeapBytes;
 
     public ReduceAccumulator(Script reduce) {
         this.reduce = reduce;
@@ -37,11 +38,12 @@ public final class ReduceAccumulator implements Accumulator {
         if (!(input instanceof BsonDocument pair) || !pair.containsKey("k")) {
             throw BAD_VALUE.because("%s needs an emitted key and value", NAME);
         }
-        if (size.bytes() > MAX_PENDING_BYTES) {
+        // A batch grows with the reduced value, so that collecting the values takes linear time.
+        if (size.heapBytes() - reducedHeapBytes > Math.max(MAX_PENDING_HEAP_BYTES, reducedHeapBytes / 4)) {
             BsonValue reduced = result();
             values.clear();
             values.add(reduced);
-            size.clear().add(reduced);
+            reducedHeapBytes = size.clear().add(reduced).heapBytes();
         }
         key = values.isEmpty() ? pair.get("k") : key;
         values.add(pair.get("v", Values.MISSING));
