@@ -150,7 +150,7 @@ public record ProcessSettings(
         return parameters.javascriptEnabled()
                 ? Scripts.enabled(
                         operation -> new QuickJsSandbox(operation, ids, ProcessInfo.COMPATIBLE_VERSION), dataFormat)
-                : Scripts.DISABLED;
+                : Scripts.disabled(dataFormat);
     }
 
     /** How others reach this process when it listens on a port. */

@@ -1,6 +1,5 @@
 package io.ostraka.core.script;
 
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
@@ -16,14 +15,23 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class Scripts {
-    /** The scripts of a process that was started with {@code --noscripting}. */
-    public static final Scripts DISABLED = new Scripts(null, _ -> DataFormat.LATEST);
+    /** For a process that runs no scripts and stores no views. */
+    public static final Scripts DISABLED = disabled(_ -> DataFormat.LATEST);
+
+    // MongoDB's codes without a script engine.
+    private static final int WHERE_DISABLED = 6108304;
+    private static final int EXPRESSION_DISABLED = 31264;
 
     private static final ScopedValue<Access> CURRENT = ScopedValue.newInstance();
 
     /** Returns the sandbox, or throws the reason why an operator may not use it. */
     private interface Access {
         Sandbox sandbox(String operator);
+
+        /** Throws if an operator may not be parsed. */
+        default void check(String operator) {
+            var _ = sandbox(operator);
+        }
     }
 
     private final @Nullable Function<Operation, Sandbox> sandboxes;
@@ -37,6 +45,11 @@ public final class Scripts {
     /** Enables scripts as soon as the deployment's data format allows them. Creating a sandbox must be cheap. */
     public static Scripts enabled(Function<Operation, Sandbox> sandboxes, ToIntFunction<Operation> dataFormat) {
         return new Scripts(sandboxes, dataFormat);
+    }
+
+    /** Returns the scripts of a process that was started with {@code --noscripting}. */
+    public static Scripts disabled(ToIntFunction<Operation> dataFormat) {
+        return new Scripts(null, dataFormat);
     }
 
     /** Runs one attempt of a request. */
@@ -57,10 +70,17 @@ public final class Scripts {
         return ScopedValue.where(CURRENT, forbidden).call(work::get);
     }
 
+    /** Parses a definition that is stored and not run. Its scripts need the data format, but may be disabled. */
+    public static <T> T parseForStorage(Supplier<T> parse) {
+        return CURRENT.isBound() && CURRENT.get() instanceof Request request
+                ? ScopedValue.where(CURRENT, new Storage(request)).call(parse::get)
+                : parse.get();
+    }
+
     /** Rejects an operator if the running request may not use scripts. Tools and background work may parse it. */
     public static void checkEnabled(String operator) {
         if (CURRENT.isBound()) {
-            var _ = CURRENT.get().sandbox(operator);
+            CURRENT.get().check(operator);
         }
     }
 
@@ -70,6 +90,18 @@ public final class Scripts {
             throw ErrorCode.QUERY_FEATURE_NOT_ALLOWED.because("JavaScript is not allowed in this context");
         }
         return CURRENT.get().sandbox("A script");
+    }
+
+    private record Storage(Request request) implements Access {
+        @Override
+        public Sandbox sandbox(String operator) {
+            return request.sandbox(operator);
+        }
+
+        @Override
+        public void check(String operator) {
+            request.checkDataFormat(operator);
+        }
     }
 
     private final class Request implements Access {
@@ -86,22 +118,24 @@ public final class Scripts {
                 return sandbox;
             }
             if (sandboxes == null) {
-                throw unavailable(operator, "--noscripting or security.javascriptEnabled has disabled.");
+                throw ErrorCode.location(
+                        operator.equals("$where") ? WHERE_DISABLED : EXPRESSION_DISABLED,
+                        "%s uses server-side JavaScript, which --noscripting or security.javascriptEnabled has disabled.",
+                        operator);
             }
-            if (!DataFormat.SCRIPTS.isAllowedIn(dataFormat.applyAsInt(operation))) {
-                throw unavailable(
-                        operator, "needs data format 8. Finish the upgrade with setFeatureCompatibilityVersion.");
-            }
+            checkDataFormat(operator);
             sandbox = sandboxes.apply(operation);
             return sandbox;
         }
 
-        private static CommandException unavailable(String operator, String reason) {
-            return ErrorCode.location(
-                    operator.equals("$where") ? ErrorCode.BAD_VALUE.number() : 31264,
-                    "%s uses server-side JavaScript, which %s",
-                    operator,
-                    reason);
+        void checkDataFormat(String operator) {
+            if (!DataFormat.SCRIPTS.isAllowedIn(dataFormat.applyAsInt(operation))) {
+                // Earlier releases reject $where with BadValue.
+                throw ErrorCode.location(
+                        operator.equals("$where") ? ErrorCode.BAD_VALUE.number() : EXPRESSION_DISABLED,
+                        "%s uses server-side JavaScript, which needs data format 8. Finish the upgrade with setFeatureCompatibilityVersion.",
+                        operator);
+            }
         }
     }
 }

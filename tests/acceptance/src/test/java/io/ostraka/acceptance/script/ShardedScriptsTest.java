@@ -231,14 +231,18 @@ class ShardedScriptsTest {
     void aMemberWithoutScriptingRejectsEveryOperator(@TempDir Path folder) {
         try (OneNode node = new OneNode(folder, 0, "javascriptEnabled=false");
                 MongoClient client = node.client()) {
+            MongoDatabase disabled = client.getDatabase("d");
+            // A restore or a sync must still be able to create the view.
+            disabled.runCommand(Document.parse("{create: 'v', viewOn: 'c', pipeline: [{$set: {v: " + RANDOM + "}}]}"));
             for (String command : List.of(
                     "{find: 'c', filter: {$where: 'true'}}",
-                    "{create: 'v', viewOn: 'c', pipeline: [{$set: {v: " + RANDOM + "}}]}",
+                    "{find: 'v'}",
                     "{aggregate: 'c', cursor: {}, pipeline: [{$group: {_id: 1, v: {$accumulator:"
                             + " {init: '1', accumulate: '1', accumulateArgs: [], merge: '1'}}}}]}",
                     MAP_REDUCE + "{inline: 1}}")) {
-                assertThatThrownBy(() -> client.getDatabase("d").runCommand(Document.parse(command)))
-                        .hasMessageContaining("--noscripting");
+                assertThatThrownBy(() -> disabled.runCommand(Document.parse(command)))
+                        .hasMessageContaining("--noscripting")
+                        .hasMessageContaining(command.contains("$where") ? "6108304" : "31264");
             }
         }
     }

@@ -224,6 +224,9 @@ class StoredDataTest {
             assertThat(old.getCollection("readings").listIndexes()).isEmpty();
             Document script = new Document("$where", "true");
             assertThatThrownBy(() -> places.find(script).first()).hasMessageContaining("data format 8");
+            assertThatThrownBy(() -> old.runCommand(Document.parse("{create: 'v', viewOn: 'c', pipeline:"
+                            + " [{$set: {v: {$function: {body: '1', args: [], lang: 'js'}}}}]}")))
+                    .hasMessageContaining("data format 8");
 
             new Admin(client).run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
             places.insertMany(locations);

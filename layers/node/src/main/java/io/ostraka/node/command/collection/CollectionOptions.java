@@ -88,7 +88,7 @@ final class CollectionOptions {
         }
         Namespace source = new Namespace(view.database(), viewOn);
         List<RawDocument> stages = pipeline.orElse(List.of());
-        Pipeline parsed = Pipeline.parse(stages);
+        Pipeline parsed = Scripts.parseForStorage(() -> Pipeline.parse(stages));
         parsed.writer().ifPresent(stage -> {
             throw OPTION_NOT_SUPPORTED_ON_VIEW.because(
                     "%s cannot be used in a view definition", stage.toBson().getFirstKey());
