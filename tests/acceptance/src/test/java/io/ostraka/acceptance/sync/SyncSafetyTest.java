@@ -443,6 +443,7 @@ class SyncSafetyTest {
 
     @Test
     void checkListsRejectedCommands(@TempDir Path directory) throws IOException {
+        source.run("{insert: 'system.js', documents: [{_id: 'helper', value: {$code: 'function() {}'}}]}");
         Path log = Files.write(
                 directory.resolve("mongod.log"),
                 Stream.of(
@@ -456,7 +457,8 @@ class SyncSafetyTest {
                         .toList());
         assertThat(source.start("check", target, "--log", log.toString(), "--trial-port", "" + Side.port(2))
                         .exitsWith(1))
-                .contains("Checked 3", "$queryStats", "mapReduce", "Errors: 2");
+                .contains("Checked 3", "$queryStats", "mapReduce", "Errors: 2")
+                .contains("warning: Ostraka does not load the functions in shop.system.js");
         assertThat(target.client.listDatabaseNames()).doesNotContain("shop");
     }
 

@@ -34,8 +34,11 @@ public record Definition(String namespace, BsonDocument options, List<BsonDocume
 
     /** Whether MongoDB reports no changes of its documents. */
     public boolean isCopiedAtCutover() {
-        return isTimeSeries()
-                || new MongoNamespace(namespace).getCollectionName().equals("system.js");
+        return isTimeSeries() || isStoredFunctions();
+    }
+
+    public boolean isStoredFunctions() {
+        return new MongoNamespace(namespace).getCollectionName().equals("system.js");
     }
 
     public boolean isFollowed() {

@@ -150,6 +150,12 @@ public record Preflight(Sides sides, Findings findings) {
             findings.warning(namespace + " (" + Output.megabytes(sides.source().dataBytes(namespace))
                     + ") has no change stream in MongoDB. It is copied at cutover, while writes are blocked.");
         }
+        if (wanted.isStoredFunctions()
+                && sides.target().isOstraka()
+                && sides.source().collection(namespace).find().first() != null) {
+            findings.warning("Ostraka does not load the functions in " + namespace
+                    + ". Scripts that call them will fail; define the functions inside those scripts.");
+        }
         if (wanted.options().containsKey("encryptedFields")) {
             findings.error(namespace + " uses Queryable Encryption, which cannot be copied.");
         }
