@@ -2,6 +2,7 @@ package io.ostraka.lab.input;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.lab.model.Formats;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Redaction;
@@ -60,11 +61,7 @@ final class QueryParser {
         BsonDocument let = command.getDocument("let", new BsonDocument()).clone();
         // MongoDB's routers add system variables, such as NOW, which a client cannot define.
         let.keySet().removeIf(variable -> variable.matches("[A-Z_]+"));
-        Variables variables = let.isEmpty()
-                ? Variables.NONE
-                : Variables.of(
-                        let,
-                        new RunContext(0, new BsonTimestamp(), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT));
+        Variables variables = let.isEmpty() ? Variables.NONE : evaluate(let);
         BsonDocument source = first(statement, "filter", "query", "q").asDocument();
         BsonDocument sort = first(statement, "sort").asDocument();
         if (!sort.containsKey("$natural")) {
@@ -114,6 +111,13 @@ final class QueryParser {
                 write ? writeFlags(statement) : readFlags(command),
                 assignments(first(statement, "u", "updateMods", "update")),
                 Optional.empty()));
+    }
+
+    /** On a router the report is a request, which must not run the scripts of other clients' recorded queries. */
+    private static Variables evaluate(BsonDocument let) {
+        RunContext context =
+                new RunContext(0, new BsonTimestamp(), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT);
+        return Scripts.forbid("the variables of an analyzed query", () -> Variables.of(let, context));
     }
 
     /** MongoDB samples a change stream as an aggregation with its filter on the oplog. */
