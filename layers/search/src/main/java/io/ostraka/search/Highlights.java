@@ -133,8 +133,10 @@ final class Highlights {
     }
 
     private BsonArray passages(List<Target> targets, String text) throws IOException {
+        // Lucene adds one to the limit, which must not overflow.
+        int limit = Math.min(options.maxPassages(), text.length() + 1);
         for (Target target : targets) {
-            if (target.highlighter().highlightWithoutSearcher(target.field(), query, text, options.maxPassages())
+            if (target.highlighter().highlightWithoutSearcher(target.field(), query, text, limit)
                     instanceof BsonArray found) {
                 return found;
             }

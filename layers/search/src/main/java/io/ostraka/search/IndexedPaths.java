@@ -19,6 +19,7 @@ import org.apache.lucene.index.TermsEnum;
 import org.apache.lucene.search.IndexSearcher;
 import org.apache.lucene.search.WildcardQuery;
 import org.apache.lucene.util.BytesRef;
+import org.bson.BsonNull;
 import org.jspecify.annotations.NullMarked;
 
 /** Resolves the paths of one search to Lucene fields, and remembers whether the index has them. */
@@ -130,13 +131,23 @@ final class IndexedPaths {
         }
     }
 
+    /** Whether a path has exact values other than null, which sorts before all of them. */
+    private boolean hasValues(String path) {
+        try {
+            Terms values = MultiTerms.getTerms(view.reader(), IndexFields.VALUE + path);
+            return values != null && !values.getMax().equals(IndexFields.value(BsonNull.VALUE));
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
     /** Returns the field by which a path sorts. A dynamic mapping indexes strings only as text, which does not sort. */
     String sortable(String path) {
         boolean sorts = view.mappings()
                 .at(path)
                 .filter(mapping -> mapping.declared()
                         ? mapping.kinds().size() > 1
-                        : hasTerms(IndexFields.VALUE + path) || !hasTerms(IndexFields.TEXT + path))
+                        : hasValues(path) || !hasTerms(IndexFields.TEXT + path))
                 .isPresent();
         if (!sorts) {
             throw notIndexed(path, "token, number, date, boolean, objectId or uuid");

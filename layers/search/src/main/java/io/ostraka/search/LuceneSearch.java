@@ -39,7 +39,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     public LuceneSearch(SearchParts parts) {
         this.parts = parts;
         indexes = new IndexMaintainer(parts);
-        synonyms = new Synonyms(parts);
+        synonyms = new Synonyms(parts.collections(), parts.clock());
         hadFiles = Files.exists(parts.directory());
     }
 

@@ -5,6 +5,8 @@ import io.ostraka.query.search.AnalyzerName;
 import java.util.Optional;
 import org.apache.lucene.queryparser.classic.ParseException;
 import org.apache.lucene.queryparser.classic.QueryParser;
+import org.apache.lucene.search.AutomatonQuery;
+import org.apache.lucene.search.FuzzyQuery;
 import org.apache.lucene.search.MatchNoDocsQuery;
 import org.apache.lucene.search.Query;
 import org.jspecify.annotations.NullMarked;
@@ -55,6 +57,10 @@ final class QueryStringParser extends QueryParser {
         return clause.on(target.get());
     }
 
+    private Query charged(Query query) {
+        return query instanceof FuzzyQuery fuzzy ? texts.fuzzy(fuzzy) : texts.charged((AutomatonQuery) query);
+    }
+
     @Override
     protected @Nullable Query getFieldQuery(String path, String text, boolean quoted) throws ParseException {
         return on(path, target -> super.getFieldQuery(target.field(), text, quoted));
@@ -64,17 +70,17 @@ final class QueryStringParser extends QueryParser {
     protected @Nullable Query getRangeQuery(
             String path, @Nullable String low, @Nullable String high, boolean withLow, boolean withHigh)
             throws ParseException {
-        return on(path, target -> newRangeQuery(target.field(), low, high, withLow, withHigh));
+        return on(path, target -> charged(newRangeQuery(target.field(), low, high, withLow, withHigh)));
     }
 
     @Override
     protected @Nullable Query getPrefixQuery(String path, String prefix) throws ParseException {
-        return on(path, target -> super.getPrefixQuery(target.field(), prefix));
+        return on(path, target -> charged(super.getPrefixQuery(target.field(), prefix)));
     }
 
     @Override
     protected @Nullable Query getFuzzyQuery(String path, String text, float edits) throws ParseException {
-        return on(path, target -> super.getFuzzyQuery(target.field(), text, edits));
+        return on(path, target -> charged(super.getFuzzyQuery(target.field(), text, edits)));
     }
 
     @Override

@@ -22,10 +22,24 @@ record QueryTranslator(IndexedPaths paths, TextQueries texts) {
         try {
             Query query = translate(operator, false);
             paths.requireAny();
+            if (boost(query) > (float) SearchOperator.MAX_BOOST) {
+                throw ErrorCode.BAD_VALUE.because(
+                        "The boosts of $search must not multiply to more than %s", SearchOperator.MAX_BOOST);
+            }
             return paths.view().searcher.rewrite(query);
         } catch (IllegalArgumentException e) {
             throw ErrorCode.BAD_VALUE.because("$search has an invalid pattern, area or score: %s", e.getMessage());
         }
+    }
+
+    /** Returns the largest product of nested boosts. Those within a {@code queryString} are known only after its translation. */
+    private static float boost(Query query) {
+        return switch (query) {
+            case BoostQuery boosted -> Math.max(1, boosted.getBoost()) * boost(boosted.getQuery());
+            case BooleanQuery all ->
+                all.clauses().stream().map(clause -> boost(clause.query())).reduce(1f, Math::max);
+            default -> 1;
+        };
     }
 
     /** Returns the query of a vector filter, all of whose paths must be indexed. */

@@ -1,5 +1,6 @@
 package io.ostraka.search;
 
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.time.Clock;
@@ -9,7 +10,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.storage.directory.DiskMonitor;
 import java.nio.file.Path;
 import java.util.function.BiConsumer;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,7 +25,7 @@ public record SearchParts(
         Path directory,
         Snapshots snapshots,
         BiConsumer<RecordLog, RecordLog.Position> truncateLog,
-        Function<Namespace, DocumentStream> collections,
+        BiFunction<Namespace, Deadline, DocumentStream> collections,
         DiskMonitor disk,
         TaskRunner runner,
         Clock clock) {

@@ -1,9 +1,13 @@
 package io.ostraka.search;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.search.AnalyzerName;
 import io.ostraka.query.search.Mappings;
@@ -12,17 +16,24 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Optional;
 import java.util.SequencedMap;
+import java.util.function.BiFunction;
+import java.util.function.LongConsumer;
+import java.util.function.Supplier;
 import org.apache.lucene.analysis.TokenStream;
 import org.apache.lucene.analysis.synonym.SynonymGraphFilter;
 import org.apache.lucene.analysis.synonym.SynonymMap;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's cache of synonym collections. A search reads its collection again once the copy is older than {@link #REFRESH_MILLIS},
- * while other searches still use that copy. Thread-safe.
+ * while other searches still use that copy. The copy also serves while the collection is unreachable. Thread-safe.
  */
 @NullMarked
 final class Synonyms {
+    private static final Logger LOG = LoggerFactory.getLogger(Synonyms.class);
+
     static final long REFRESH_MILLIS = 2000;
 
     private static final long MAX_SOURCE_BYTES = 8 << 20;
@@ -44,16 +55,18 @@ final class Synonyms {
 
     private record Entry(Loaded synonyms, Deadline expiry) {}
 
-    private final SearchParts parts;
+    private final BiFunction<Namespace, Deadline, DocumentStream> collections;
+    private final Clock clock;
 
     /** In the order of use. */
     private final SequencedMap<Key, Entry> cache = new LinkedHashMap<>();
 
-    Synonyms(SearchParts parts) {
-        this.parts = parts;
+    Synonyms(BiFunction<Namespace, Deadline, DocumentStream> collections, Clock clock) {
+        this.collections = collections;
+        this.clock = clock;
     }
 
-    /** Returns a synonym mapping of an index, or throws BadValue. */
+    /** Returns a synonym mapping of an index. Throws BadValue or TemporarilyUnavailable. */
     Loaded of(SearchIndex index, Namespace collection, String name, SearchMemory memory) {
         Mappings.SynonymMapping mapping = index.mappings.synonyms().get(name);
         if (mapping == null) {
@@ -65,46 +78,79 @@ final class Synonyms {
                     "Search index '%s' was defined in another database. Run updateSearchIndex to use the synonyms of this one.",
                     index.spec.name());
         }
-        Key key = new Key(new Namespace(collection.database(), mapping.collection()), mapping.analyzer());
+        return of(new Namespace(collection.database(), mapping.collection()), mapping.analyzer(), memory::holdBriefly);
+    }
+
+    /** {@code hold} charges the memory of a read to the search. */
+    Loaded of(Namespace source, AnalyzerName analyzer, LongConsumer hold) {
+        Key key = new Key(source, analyzer);
         Optional<Entry> cached = use(key);
         if (cached.isPresent() && !cached.get().expiry().hasPassed()) {
             return cached.get().synonyms();
         }
         Optional<Loaded> previous = cached.map(Entry::synonyms);
-        previous.ifPresent(copy -> put(key, copy));
+        long timeout = (previous.isPresent() ? Timeouts.SEARCH_BUILD : Timeouts.PRIMARY).millis();
+        previous.ifPresent(copy -> put(key, copy, timeout));
+        Loaded loaded;
         try {
-            Loaded loaded = load(key, previous, memory);
-            put(key, loaded);
-            return loaded;
-        } catch (RuntimeException e) {
-            forget(key);
-            throw e;
+            loaded = compile(key, read(source, Deadline.in(clock, timeout), hold), previous, hold);
+        } catch (CommandException e) {
+            if (previous.isEmpty() || e.code() == ErrorCode.BAD_VALUE) {
+                forget(key);
+                throw e;
+            }
+            LogEvent.log(
+                    LOG.atWarn(), 20_008_505, "Searches use an earlier copy of the synonyms in {namespace}", source, e);
+            loaded = previous.get();
+        }
+        put(key, loaded, REFRESH_MILLIS);
+        return loaded;
+    }
+
+    private List<RawDocument> read(Namespace source, Deadline deadline, LongConsumer hold) {
+        List<RawDocument> documents = new ArrayList<>();
+        long bytes = 0;
+        try (DocumentStream stream = reading(source, () -> collections.apply(source, deadline))) {
+            Supplier<Optional<RawDocument>> pull = () -> Optional.ofNullable(stream.next());
+            for (var next = reading(source, pull); next.isPresent(); next = reading(source, pull)) {
+                bytes += next.get().size();
+                if (bytes > MAX_SOURCE_BYTES) {
+                    throw ErrorCode.BAD_VALUE.because(
+                            "Synonym collection %s exceeds %d bytes", source, MAX_SOURCE_BYTES);
+                }
+                hold.accept(2 * bytes);
+                documents.add(next.get().compact());
+            }
+        }
+        return documents;
+    }
+
+    /** Replaces the errors of a read, which a router would apply to the searched collection: it would search a view's source instead. */
+    private static <T> T reading(Namespace source, Supplier<T> step) {
+        try {
+            return step.get();
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.COMMAND_ON_SHARDED_VIEW_NOT_SUPPORTED_ON_MONGOD
+                    || e.code() == ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW) {
+                throw ErrorCode.BAD_VALUE.because("Synonyms must be in a collection, but %s is a view", source);
+            }
+            throw ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                    "Synonym collection %s cannot be read. Retry later. Cause: %s", source, e.getMessage());
         }
     }
 
-    private Loaded load(Key key, Optional<Loaded> previous, SearchMemory memory) {
-        List<RawDocument> documents = new ArrayList<>();
-        long bytes = 0;
-        long checksum = 0;
-        try (DocumentStream source = parts.collections().apply(key.source())) {
-            for (RawDocument document = source.next(); document != null; document = source.next()) {
-                bytes += document.size();
-                if (bytes > MAX_SOURCE_BYTES) {
-                    throw ErrorCode.BAD_VALUE.because(
-                            "Synonym collection %s exceeds %d bytes", key.source(), MAX_SOURCE_BYTES);
-                }
-                memory.holdBriefly(2 * bytes);
-                documents.add(document.compact());
-                checksum += IndexFields.hash(document.toByteArray());
-            }
-        }
+    private static Loaded compile(Key key, List<RawDocument> documents, Optional<Loaded> previous, LongConsumer hold) {
+        long checksum = documents.stream()
+                .mapToLong(document -> IndexFields.hash(document.toByteArray()))
+                .sum();
         if (previous.isPresent() && previous.get().checksum() == checksum) {
             return previous.get();
         }
+        long bytes = documents.stream().mapToLong(RawDocument::size).sum();
         SynonymRules rules = new SynonymRules(key.source(), key.analyzer());
         for (RawDocument document : documents) {
             rules.add(document);
-            memory.holdBriefly(2 * bytes + rules.heapBytes());
+            hold.accept(2 * bytes + rules.heapBytes());
         }
         return new Loaded(key.analyzer(), rules.build(), checksum);
     }
@@ -115,8 +161,8 @@ final class Synonyms {
         return entry;
     }
 
-    private synchronized void put(Key key, Loaded synonyms) {
-        cache.putLast(key, new Entry(synonyms, Deadline.in(parts.clock(), REFRESH_MILLIS)));
+    private synchronized void put(Key key, Loaded synonyms, long validMillis) {
+        cache.putLast(key, new Entry(synonyms, Deadline.in(clock, validMillis)));
         long bytes = cache.values().stream()
                 .mapToLong(entry -> entry.synonyms().bytes())
                 .sum();

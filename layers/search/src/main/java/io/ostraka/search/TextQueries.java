@@ -29,10 +29,17 @@ final class TextQueries {
     /** Lucene counts clauses only after they are built, and counts a phrase as one. */
     private static final int MAX_WORDS = 4096;
 
+    /** Lucene cannot be interrupted while it builds a word's automaton, which takes quadratic time. */
+    private static final int MAX_FUZZY_BYTES = 1024;
+
+    /** The heap of that automaton for each byte of the word, with two edits. */
+    private static final long FUZZY_FACTOR = 48 << 10;
+
     private final IndexedPaths paths;
     private final Function<String, Synonyms.Loaded> synonyms;
     private final SearchMemory memory;
     private int words;
+    private int longestFuzzyWord;
 
     TextQueries(IndexedPaths paths, Function<String, Synonyms.Loaded> synonyms, SearchMemory memory) {
         this.paths = paths;
@@ -128,7 +135,7 @@ final class TextQueries {
                 target.field(), pattern, Analyzers.of(target.analyzers().searchAnalyzer())));
     }
 
-    private Query charged(AutomatonQuery query) {
+    Query charged(AutomatonQuery query) {
         memory.add(query.ramBytesUsed());
         return query;
     }
@@ -160,15 +167,25 @@ final class TextQueries {
         }
     }
 
-    private static Query word(Term term, Optional<SearchOperator.Fuzziness> fuzziness) {
+    /** Charges only the longest word, because Lucene expands one at a time. */
+    Query fuzzy(FuzzyQuery query) {
+        longestFuzzyWord = Math.max(longestFuzzyWord, query.getTerm().bytes().length);
+        if (longestFuzzyWord > MAX_FUZZY_BYTES) {
+            throw ErrorCode.BAD_VALUE.because("A word of a fuzzy search can have at most %d bytes", MAX_FUZZY_BYTES);
+        }
+        memory.holdBriefly(FUZZY_FACTOR * longestFuzzyWord);
+        return query;
+    }
+
+    private Query word(Term term, Optional<SearchOperator.Fuzziness> fuzziness) {
         return fuzziness
-                .<Query>map(fuzzy ->
-                        new FuzzyQuery(term, fuzzy.maxEdits(), fuzzy.prefixLength(), fuzzy.maxExpansions(), true))
+                .map(limits -> fuzzy(
+                        new FuzzyQuery(term, limits.maxEdits(), limits.prefixLength(), limits.maxExpansions(), true)))
                 .orElseGet(() -> new TermQuery(term));
     }
 
     /** Lucene's builder, which also handles the token graphs of synonyms. Both methods close their stream. */
-    private static final class Builder extends QueryBuilder {
+    private final class Builder extends QueryBuilder {
         private final Optional<SearchOperator.Fuzziness> fuzziness;
 
         Builder(Optional<SearchOperator.Fuzziness> fuzziness) {

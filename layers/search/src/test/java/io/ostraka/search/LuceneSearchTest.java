@@ -77,7 +77,7 @@ class LuceneSearchTest {
                 directory.resolve("search"),
                 member.snapshots(),
                 member::truncate,
-                _ -> DocumentStream.of(List.of()),
+                (_, _) -> DocumentStream.of(List.of()),
                 member.diskMonitor(),
                 member.taskRunner(),
                 Clock.SYSTEM);

@@ -4,7 +4,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
@@ -36,8 +35,7 @@ final class SynonymCollections implements AutoCloseable {
     }
 
     /** The caller closes the stream. */
-    DocumentStream open(Namespace namespace) {
-        Deadline deadline = Deadline.in(member.settings().clock(), Timeouts.PRIMARY.millis());
+    DocumentStream open(Namespace namespace, Deadline deadline) {
         return configServers
                 .get()
                 .map(config -> CollectionReader.open(

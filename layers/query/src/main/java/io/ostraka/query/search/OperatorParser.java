@@ -28,16 +28,13 @@ final class OperatorParser {
             "text",
             "wildcard");
 
-    /** Keeps scores finite. */
-    private static final double MAX_BOOST = 1e30;
-
     private OperatorParser() {}
 
     /** Parses the only operator among the fields of an object. */
     static SearchOperator parse(SearchOptions parent, String... otherFields) {
         SearchOperator operator = operator(parent, otherFields);
-        if (boost(operator) > MAX_BOOST) {
-            throw parent.invalid("score", "values must not multiply to more than " + MAX_BOOST);
+        if (boost(operator) > SearchOperator.MAX_BOOST) {
+            throw parent.invalid("score", "values must not multiply to more than " + SearchOperator.MAX_BOOST);
         }
         return operator;
     }

@@ -15,6 +15,9 @@ import org.jspecify.annotations.NullMarked;
 /** A validated operator of {@code $search}. The filter of {@code $vectorSearch} is translated to these too. */
 @NullMarked
 public sealed interface SearchOperator {
+    /** The largest product of nested boosts, which keeps scores finite. */
+    double MAX_BOOST = 1e30;
+
     /** A dotted path, in which {@code *} matches any characters if it is a wildcard, and its alternate analyzer. */
     record TextPath(String text, boolean wildcard, Optional<String> multi) {}
 

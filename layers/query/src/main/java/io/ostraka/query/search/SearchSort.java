@@ -75,7 +75,7 @@ public record SearchSort(List<Key> keys) {
 
     /** Encodes one value for each key. Values compare as unsigned bytes, and a missing one is empty. */
     public String token(List<byte[]> values) {
-        StringBuilder token = new StringBuilder();
+        StringBuilder token = new StringBuilder(prefix());
         for (int i = 0; i < keys.size(); i++) {
             Key key = keys.get(i);
             byte[] value = values.get(i).length == 0 && key.missingHighest ? HIGHEST : values.get(i);
@@ -86,8 +86,12 @@ public record SearchSort(List<Key> keys) {
 
     /** Reverses {@link #token}, or throws BadValue. */
     public List<byte[]> values(String token) {
+        String prefix = prefix();
+        if (!token.startsWith(prefix)) {
+            throw invalidToken();
+        }
         List<byte[]> values = new ArrayList<>();
-        int start = 0;
+        int start = prefix.length();
         for (Key key : keys) {
             int end = token.indexOf(end(key), start);
             if (end < 0
@@ -106,6 +110,15 @@ public record SearchSort(List<Key> keys) {
             throw invalidToken();
         }
         return values;
+    }
+
+    /** Identifies the sort, so that another sort rejects its tokens. */
+    private String prefix() {
+        int hash = 0;
+        for (Key key : keys) {
+            hash = 31 * (31 * hash + key.path.orElse("").hashCode()) + Boolean.hashCode(key.missingHighest);
+        }
+        return HexFormat.of().toHexDigits(hash);
     }
 
     private static char end(Key key) {

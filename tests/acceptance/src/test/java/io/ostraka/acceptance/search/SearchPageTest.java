@@ -48,9 +48,11 @@ class SearchPageTest {
         database.getCollection("words").insertMany(Searches.parse("""
                 {mappingType: 'equivalent', synonyms: ['seat', 'chair']},
                 {mappingType: 'explicit', input: ['goblets'], synonyms: ['wine glass', 'cup']}"""));
+        database.createView("view", "plain", List.of());
         for (String name : List.of("plain", "sharded")) {
             SHOPS.add(Searches.create(database, name, """
-                    {synonyms: [{name: 'shop', analyzer: 'lucene.english', source: {collection: 'words'}}],
+                    {synonyms: [{name: 'shop', analyzer: 'lucene.english', source: {collection: 'words'}},
+                                {name: 'view', analyzer: 'lucene.english', source: {collection: 'view'}}],
                      mappings: {dynamic: true, fields: {
                         name: [{type: 'string', analyzer: 'lucene.english', multi: {whole: {type: 'string', analyzer: 'lucene.keyword'}}},
                                {type: 'autocomplete'}],
@@ -64,7 +66,7 @@ class SearchPageTest {
                      at: {type: 'Point', coordinates: [1, 0]}, note: ['A plain box. It holds red wine.', 'Not white.']},
                     {_id: 3, k: 1, name: 'Garden chairs', brand: ['Bolt', 'Acme'], price: [null, 15], at: [{type: 'Point', coordinates: [50, 50]}]},
                     {_id: 4, k: 8, name: 'Café table', brand: 'Bolt', price: null, day: {$date: '2026-03-01T00:00:00Z'}},
-                    {_id: 5, k: 7, name: 'Glass of white wine', price: 10}"""));
+                    {_id: 5, k: 7, name: 'Glass of white wine', price: 10, note: null}"""));
         }
     }
 
@@ -224,6 +226,28 @@ class SearchPageTest {
     }
 
     @Test
+    void aViewIsNoSynonymCollection() {
+        SHOPS.getLast()
+                .rejects(
+                        "{$search: {text: {path: 'name', query: 'seat', synonyms: 'view'}}}",
+                        "must be in a collection");
+    }
+
+    @Test
+    void wordsAndBoostsThatLuceneCannotHandleAreRejected() {
+        Searches shop = SHOPS.getFirst();
+        String word = "x".repeat(1025);
+        shop.rejects(
+                "{$search: {text: {path: {value: 'name', multi: 'whole'}, query: '" + word + "', fuzzy: {}}}}",
+                "at most 1024 bytes");
+        String queryString = "{$search: {queryString: {defaultPath: 'name', query: '%s'}}}";
+        shop.rejects(queryString.formatted(word + "~"), "at most 1024 bytes");
+        String boost = "^" + "9".repeat(20);
+        shop.rejects(queryString.formatted("(red" + boost + " wine)" + boost + " chair"), "must not multiply");
+        shop.finds(queryString.formatted("red chair^9 note:[x TO z]") + ", {$limit: 1}", 3);
+    }
+
+    @Test
     void areasAndDistancesSelectAndScore() {
         String origin = "{type: 'Point', coordinates: [0, 0]}";
         matches("geoWithin: {path: 'at', circle: {center: " + origin + ", radius: 112000}}", 1, 2);
@@ -276,6 +300,7 @@ class SearchPageTest {
             shop.finds("{$search: {" + near + ", searchAfter: " + token + "}}", 3);
             shop.finds("{$search: {" + near + ", searchBefore: " + token + "}}", 5, 1);
             shop.rejects("{$search: {" + near + ", sort: {k: 1}, searchAfter: " + token + "}}", "the same sort");
+            shop.rejects("{$search: {" + near + ", sort: {k: -1}, searchAfter: " + token + "}}", "the same sort");
         }
     }
 
@@ -316,7 +341,8 @@ class SearchPageTest {
                 {h: [{path: 'name', texts: [{value: 'Wine', type: 'hit'}, {value: ', red', type: 'text'}]},
                      {path: 'note', texts: [{value: 'It holds red ', type: 'text'}, {value: 'wine', type: 'hit'}, {value: '.', type: 'text'}]}]}""");
         returns(
-                "{$search: {autocomplete: {path: 'name', query: 're'}, highlight: {path: 'name'}}}" + texts,
+                "{$search: {autocomplete: {path: 'name', query: 're'}, highlight: {path: 'name', maxNumPassages: 2147483647}}}"
+                        + texts,
                 "{h: [{path: 'name', texts: [{value: 'Wine, ', type: 'text'}, {value: 'red', type: 'hit'}]}]}");
         returns(
                 "{$search: {phrase: {path: 'note', query: 'red wine'}, highlight: {path: {wildcard: 'no*'}, maxCharsToExamine: 9}}}"
