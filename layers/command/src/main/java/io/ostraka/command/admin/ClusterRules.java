@@ -73,6 +73,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
         return Optional.of(new RawBuilder(whole.size() + 32)
                 .elements(whole)
                 .put("maxTimeMS", millis)
+                .put("usesDefaultMaxTimeMS", true)
                 .build());
     }
 

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 import static io.ostraka.core.error.ErrorCode.RESOURCE_EXHAUSTED;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
+import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
@@ -14,6 +15,7 @@ import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Connection;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.time.Clock;
@@ -29,7 +31,9 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.Document;
 
 /**
@@ -140,11 +144,31 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             return batch.finish(ended ? 0 : id);
         } finally {
             entry.usedAt = clock.nanos();
+            entry.nanosLeft = operation.deadline().nanosLeft();
             if (entry.giveBack(ended)) {
                 open.remove(id, entry);
                 entry.close();
             }
         }
+    }
+
+    /** Returns the deadline of a cursor's next batch, if the {@code maxTimeMS} of its query limits all batches together. */
+    public Optional<Deadline> nextDeadline(long id) {
+        return Optional.ofNullable(open.get(id))
+                .filter(entry -> entry.timeLimited)
+                .map(entry -> new Deadline(clock, clock.nanos() + entry.nanosLeft));
+    }
+
+    /** A router enforces the limit for its shards. Cursors that wait for new data have none, and a default limits one request. */
+    private static boolean limitsAllBatches(Operation opener) {
+        RawDocument request = opener.request();
+        return !opener.deadline().isNever()
+                && !opener.client().ofCluster()
+                && (opener.command().equals("find") || opener.command().equals("aggregate"))
+                && !(request.get("tailable") instanceof BsonBoolean tailable && tailable.getValue())
+                && !(request.get("tailable") instanceof BsonNumber flag && flag.doubleValue() != 0)
+                && !RetryLabels.opensChangeStream(request)
+                && request.find("usesDefaultMaxTimeMS") == null;
     }
 
     /** Kills a cursor, or returns false if it is unknown. A cursor in use closes when its request ends. */
@@ -253,6 +277,8 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
+        private final boolean timeLimited;
+        private volatile long nanosLeft;
         private volatile long usedAt;
         private volatile Operation user;
         private boolean ended;
@@ -272,6 +298,8 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
             this.opened = opener.request();
             this.noTimeout = noTimeout;
+            timeLimited = limitsAllBatches(opener);
+            nanosLeft = opener.deadline().nanosLeft();
             inPlaceOfShards = opener.examined().isInPlaceOfShards();
         }
 

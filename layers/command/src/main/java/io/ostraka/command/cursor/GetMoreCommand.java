@@ -6,7 +6,9 @@ import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import java.util.Optional;
 import java.util.OptionalInt;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
@@ -53,6 +55,11 @@ public final class GetMoreCommand extends DeclaredCommand<GetMoreCommand.Request
                 && cursors.originatingCommand(id.getValue())
                         .filter(RetryLabels::opensChangeStream)
                         .isPresent();
+    }
+
+    @Override
+    public Optional<Deadline> cursorDeadline(RawDocument request) {
+        return request.get("getMore") instanceof BsonInt64 id ? cursors.nextDeadline(id.getValue()) : Optional.empty();
     }
 
     @Override

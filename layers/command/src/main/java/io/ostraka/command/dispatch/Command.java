@@ -1,8 +1,10 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import java.util.List;
+import java.util.Optional;
 
 /**
  * A database command. The dispatcher handles authorization, deadlines, metrics, error replies and the cluster time.
@@ -34,6 +36,11 @@ public interface Command<R> {
     /** Whether this unparsed request opens or continues a change stream. */
     default boolean readsChangeStream(RawDocument request) {
         return RetryLabels.opensChangeStream(request);
+    }
+
+    /** Returns the deadline that this unparsed request inherits from the query whose cursor it continues. */
+    default Optional<Deadline> cursorDeadline(RawDocument request) {
+        return Optional.empty();
     }
 
     /**

@@ -1,7 +1,9 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Deadline;
 import java.util.List;
+import java.util.Optional;
 
 /** A decorator that shares another command's name, requirements and parser. */
 public interface CommandDecorator<R> extends Command<R> {
@@ -35,6 +37,11 @@ public interface CommandDecorator<R> extends Command<R> {
     @Override
     default boolean readsChangeStream(RawDocument request) {
         return inner().readsChangeStream(request);
+    }
+
+    @Override
+    default Optional<Deadline> cursorDeadline(RawDocument request) {
+        return inner().cursorDeadline(request);
     }
 
     @Override

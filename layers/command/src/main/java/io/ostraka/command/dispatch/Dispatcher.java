@@ -349,13 +349,14 @@ public final class Dispatcher {
             options.lsid().ifPresent(sessions::used);
         }
         long started = clock.nanos();
+        Optional<Deadline> inherited = command.cursorDeadline(body);
         Operation operation = new Operation(
                 operations.nextId(),
                 client,
                 command.name(),
                 Secrets.redact(command.name(), body),
                 options,
-                deadline(generic.maxTimeMillis()),
+                inherited.orElseGet(() -> deadline(generic.maxTimeMillis())),
                 started,
                 new CompletableFuture<>(),
                 writes);
@@ -370,7 +371,10 @@ public final class Dispatcher {
         }
         counters.count(command.name(), fields);
         try {
-            RawDocument reply = runAdmitted(command, namespace, fields, operation);
+            // A getMore's own maxTimeMS is the time to wait for new data.
+            boolean awaits = command.name().equals("getMore") && inherited.isEmpty();
+            RawDocument reply =
+                    runAdmitted(command, namespace, fields, operation, awaits ? operation.unhurried() : operation);
             if (!WriteTimes.isReportable(operation, reply)) {
                 writes.clearTime();
             }
@@ -489,11 +493,11 @@ public final class Dispatcher {
                 operation.command(), String.valueOf(failed.getMessage()));
     }
 
-    private <R> RawDocument runAdmitted(Command<R> command, String namespace, Fields fields, Operation operation) {
+    private <R> RawDocument runAdmitted(
+            Command<R> command, String namespace, Fields fields, Operation operation, Operation waiter) {
         R request = parse(command, fields);
         fields.refuseUnknown();
-        // The maxTimeMS of a getMore is the time to wait for new data.
-        Operation waiter = command.name().equals("getMore") ? operation.unhurried() : operation;
+
         operations.begin(operation);
         Optional<RawDocument> reply = Optional.empty();
         Optional<CommandException> error = Optional.empty();

@@ -7,20 +7,26 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
+import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 
 @Timeout(30)
 class CursorRegistryTest {
+    private static final Client CLIENT = new Client(3, "127.0.0.1:5", Optional.empty(), User.NOBODY, false);
+
     private final AtomicLong now = new AtomicLong();
     private final Clock clock = new Clock() {
         @Override
@@ -98,6 +104,46 @@ class CursorRegistryTest {
         assertThat(closed).hasValue(1);
         assertCode(() -> registry.next(idle, "db.c", 1, operation()), ErrorCode.CURSOR_NOT_FOUND);
         assertThat(registry.next(used, "db.c", 1, operation())).isNotNull();
+    }
+
+    @Test
+    void onlyTheTimeSpentOnBatchesCountsTowardsTheLimitOfAQuery() {
+        gate.complete(RawDocument.EMPTY);
+        long id = openLimited("{find: 'c'}");
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        Deadline second = registry.nextDeadline(id).orElseThrow();
+        assertThat(second.nanosLeft()).isEqualTo(100_000_000);
+
+        now.addAndGet(30_000_000);
+        assertThat(registry.next(id, "db.c", 1, Operation.ofProcess("getMore", "db", second)))
+                .isNotNull();
+        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        assertThat(registry.nextDeadline(id).orElseThrow().nanosLeft()).isEqualTo(70_000_000);
+    }
+
+    @Test
+    void aTailableCursorAndAChangeStreamHaveNoLimit() {
+        assertThat(registry.nextDeadline(openLimited("{find: 'c', tailable: true}")))
+                .isEmpty();
+        assertThat(registry.nextDeadline(openLimited("{aggregate: 'c', pipeline: [{$changeStream: {}}]}")))
+                .isEmpty();
+    }
+
+    private long openLimited(String json) {
+        RawDocument request = RawDocument.of(BsonDocument.parse(json));
+        Operation query = new Operation(
+                1,
+                CLIENT,
+                request.firstName(),
+                request,
+                Operation.Options.of("db"),
+                Deadline.in(clock, 100),
+                clock.nanos());
+        return registry.open(endless(), "db.c", BatchReply.first("db.c", 1), false, false, query)
+                .find("cursor")
+                .document()
+                .find("id")
+                .int64();
     }
 
     @Test

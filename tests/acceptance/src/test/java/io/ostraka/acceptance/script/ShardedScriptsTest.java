@@ -91,6 +91,19 @@ class ShardedScriptsTest {
     }
 
     @Test
+    void maxTimeLimitsLaterBatchesToo() {
+        // Without the limit, the script would fail after a minute with another error.
+        assertThatThrownBy(() -> collection
+                        .find(where("while (this.n > 25) {} return true"))
+                        .sort(new Document("_id", 1))
+                        .hint(new Document("_id", 1))
+                        .batchSize(2)
+                        .maxTime(1, TimeUnit.SECONDS)
+                        .into(new ArrayList<>()))
+                .hasMessageContaining("time limit");
+    }
+
+    @Test
     void maxTimeKillOpAndADisconnectStopAScript() throws IOException {
         Document spin = where("spins: while (true) {}").append("_id", 1);
         assertThatThrownBy(() ->
