@@ -17,10 +17,8 @@ import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
 import java.util.ArrayList;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -32,13 +30,13 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Implements {@code snapshotCatalog} from the config servers' metadata of the same time. A description gains {@code sharding},
- * and the list of names gains {@code running}: the destructive DDL operations that had started and not ended.
+ * and a listing gains {@code running}: the destructive DDL operations that had started and not ended.
  */
 @NullMarked
 final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequest> {
     /** The fields of {@code config.collections} that reveal no values of documents. */
     private static final BsonDocument SHARDING_FIELDS = BsonDocument.parse("""
-            {uuid: 1, key: 1, unique: 1, unsplittable: 1, keyDefaults: 1, colocation: 1, globalUniqueIndexes: 1,
+            {uuid: 1, formerly: 1, key: 1, unique: 1, unsplittable: 1, keyDefaults: 1, colocation: 1, globalUniqueIndexes: 1,
              globalIndexes: {spec: 1, state: 1, zone: 1, entries: 1}}""");
 
     private static final BsonDocument DESTRUCTIVE = BsonDocument.parse("""
@@ -63,23 +61,24 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
 
     private record Reader(ClusterServices services, String database, BsonTimestamp time, Operation operation) {
         RawDocument list() {
-            Set<BsonValue> names = new LinkedHashSet<>();
+            BsonDocument uuids = new BsonDocument();
             primaryShard()
                     .ifPresent(shard ->
-                            names.addAll(ask(shard, new RawBuilder()).toBson().getArray("names")));
+                            uuids.putAll(ask(shard, new RawBuilder()).toBson().getDocument("uuids")));
             Document inDatabase = new Document("$gt", database + ".").append("$lt", database + "/");
-            config(
-                            "collections",
-                            new Document("filter", new Document("_id", inDatabase))
-                                    .append("projection", new Document("_id", 1)))
-                    .stream()
-                    .map(collection ->
-                            Namespace.parse(collection.getString("_id").getValue()))
-                    .filter(SnapshotCatalogRequest::isListed)
-                    .forEach(namespace -> names.add(new BsonString(namespace.collection())));
+            Document tracked = new Document("filter", new Document("_id", inDatabase))
+                    .append("projection", new Document("uuid", 1));
+            for (BsonDocument collection : config("collections", tracked)) {
+                Namespace namespace =
+                        Namespace.parse(collection.getString("_id").getValue());
+                if (SnapshotCatalogRequest.isListed(namespace)) {
+                    uuids.put(namespace.collection(), collection.getBinary("uuid"));
+                }
+            }
             var _ = services.shards().known(operation); // Loads the time encoding.
-            return new RawBuilder()
-                    .put("names", new BsonArray(List.copyOf(names)))
+            RawBuilder reply = new RawBuilder();
+            backupIdentity().ifPresent(identity -> reply.put("backupIdentity", identity));
+            return reply.put("uuids", uuids)
                     .put("running", running())
                     .put("atClusterTime", time)
                     .put(
@@ -91,6 +90,15 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
                                     .toHexString())
                     .put("signedIncrements", services.shards().timeEncoding() == TimeEncoding.SIGNED)
                     .build();
+        }
+
+        /** A cluster's backups have the identity of its config servers. */
+        private Optional<BsonValue> backupIdentity() {
+            RawDocument command = new RawBuilder()
+                    .put(CatalogSpecs.SNAPSHOT_CATALOG.name(), 1)
+                    .build();
+            return Optional.ofNullable(
+                    services.config().run(database, command, true, operation).get("backupIdentity"));
         }
 
         private BsonArray running() {

@@ -78,8 +78,8 @@ public final class Authorizer {
         rule(Listings::databases, "listDatabases");
         rule(Listings::collections, "listCollections");
         rule(
-                (caller, fields) ->
-                        caller.require(Resource.ofDatabase(fields.database()), "listCollections", "listIndexes"),
+                (caller, fields) -> caller.require(
+                        Resource.ofDatabase(fields.database()), "listCollections", "listIndexes", "listSearchIndexes"),
                 "snapshotCatalog");
         rule((caller, fields) -> Listings.operations(caller, fields, router), "currentOp");
         rule(

@@ -47,6 +47,7 @@ final class UndoActions {
                                 .build()),
                 "--time",
                 now(turn),
+                "--unique-ids",
                 "--apply"));
         WriteActions.MIXED.perform().accept(turn);
         WriteActions.any(turn);

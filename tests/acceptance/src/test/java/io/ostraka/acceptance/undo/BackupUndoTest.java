@@ -88,6 +88,41 @@ class BackupUndoTest {
         }
     }
 
+    @Test
+    void rejectsTheBackupOfAnotherReplicaSet() {
+        Path archive = directory.resolve("archive");
+        try (OneNode other = new OneNode(directory.resolve("other"));
+                OneNode node = new OneNode(directory.resolve("member"))) {
+            Database foreign = new Database(other.client(), "d");
+            Database db = new Database(node.client(), "d");
+            BsonTimestamp time;
+            try (var _ = ToolRun.follow("mongodb://127.0.0.1:" + other.port(), archive)) {
+                foreign.insert("c", "{_id: 'foreign'}");
+                time = foreign.now();
+                foreign.insert("c", "{_id: 'later'}");
+            }
+            db.insert("c", "{_id: 'own'}");
+            String uri = "mongodb://127.0.0.1:" + node.port();
+            History.expire(uri, time);
+
+            UndoRun undo = new UndoRun(
+                    uri,
+                    "--ns",
+                    "d.c",
+                    "--time",
+                    time,
+                    "--backup",
+                    archive,
+                    "--dir",
+                    directory.resolve("undo"),
+                    "--apply");
+            assertThat(undo.exitsWith(1)).contains("holds backups of another deployment");
+            assertThat(db.contents("c")).containsExactly("{\"_id\": \"own\"}");
+            undo.with("--foreign-backup").succeeds();
+            assertThat(db.contents("c")).containsExactly("{\"_id\": \"foreign\"}");
+        }
+    }
+
     /** Around a commit, the restored shards hold the transaction as prepared. */
     @Test
     void aTransactionAcrossShardsIsReadWholeOrNotAtAll() {

@@ -4,8 +4,10 @@ import static io.ostraka.sync.client.Bsons.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.client.ClientSession;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.core.file.PrivateFiles;
+import io.ostraka.sync.client.Bsons;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -19,6 +21,7 @@ import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -68,13 +71,11 @@ class DocumentUndoTest {
         db.updateOne("c", "{_id: 5, tenant: 7}", "{$set: {tenant: 1}}");
         List<String> damaged = db.contents("c");
         List<String> other = db.contents("c", "{_id: 6}");
-        UndoRun undo = undo(time, "--filter", "{tenant: 1}");
-
+        UndoRun undo = undo(time, "--filter", "{tenant: 1}", "--unique-ids");
         assertThat(undo.succeeds())
                 .contains(
                         "insert 1, replace 7, delete 1",
                         "{\"_id\": 1}: {\"n\": 1.0} -> {\"n\": 1}",
-                        "2 of the replacements change a shard key",
                         "Nothing was written");
         assertThat(db.contents("c")).isEqualTo(damaged);
 
@@ -121,6 +122,11 @@ class DocumentUndoTest {
         assertThat(db.contents("c", "{tenant: 6, _id: {$nin: [2, 100]}}")).isEqualTo(before);
         assertThat(db.contents("c", "{_id: {$in: [2, 100]}}")).isEqualTo(later);
         assertThat(db.contents("c", "{tenant: {$ne: 6}, price: -1}")).hasSize(40);
+
+        // The remedy must work from the saved past state, because the history may have expired.
+        assertThat(scope.with("--time", listed.group(1).split(" ", -1)[1], "--dir", directory)
+                        .succeeds())
+                .contains("insert 0, replace 1, delete 1");
     }
 
     @Test
@@ -166,24 +172,117 @@ class DocumentUndoTest {
         db.shardByTenant("c", 5);
         db.insert(
                 "c",
-                "{_id: 1, tenant: 1, n: 0}, {_id: 1, tenant: 7, n: 0}, {_id: 2, tenant: 1}, {_id: 2, tenant: 7}, {_id: 3, tenant: 1}, {_id: 3, tenant: 7}");
+                "{_id: 1, tenant: 1, n: 0}, {_id: 1, tenant: 7, n: 0}, {_id: 2, tenant: 1}, {_id: 2, tenant: 7}, {_id: 3, tenant: 1}, {_id: 3, tenant: 7}, {_id: 4, tenant: 1}, {_id: 5, tenant: 7}");
         List<String> before = db.contents("c", "{tenant: 1}");
         BsonTimestamp time = db.now();
         db.update("c", "{_id: 1}", "{$set: {n: 1}}");
-        db.delete("c", "{$or: [{_id: 2, tenant: 1}, {_id: 3}]}");
-        db.insert("c", "{_id: 3, tenant: 8}");
+        db.delete("c", "{$or: [{_id: 2, tenant: 1}, {_id: {$gte: 3}}]}");
+        db.insert("c", "{_id: 3, tenant: 8}, {_id: 4, tenant: 7}, {_id: 5, tenant: 1}");
         List<String> others = db.contents("c", "{tenant: {$ne: 1}}");
-        UndoRun undo = new UndoRun(uri, "--ns", db.name(), "--filter", "{tenant: 1}", "--time", time, "--apply");
-
-        assertThat(undo.with("--dir", directory.resolve("a")).exitsWith(3))
-                .contains("insert 1, replace 1, delete 0", "{\"_id\": 3}: its _id occurs with several shard keys");
-        assertThat(undo.with("--dir", directory.resolve("a"), "--fixed-shard-keys")
-                        .exitsWith(1))
-                .contains("belongs to an undo with another");
-        undo.with("--dir", directory.resolve("b"), "--fixed-shard-keys").succeeds();
-
+        UndoRun undo = undo(time, "--filter", "{tenant: 1}", "--apply");
+        assertThat(undo.exitsWith(3))
+                .contains(
+                        "insert 1, replace 1, delete 0",
+                        "{\"_id\": 3}: its _id occurs with several shard keys",
+                        "{\"_id\": 4}: a document outside the filter",
+                        "{\"_id\": 5}: a document outside the filter");
+        assertThat(db.contents("c", "{tenant: {$ne: 1}}")).isEqualTo(others);
+        assertThat(undo(time, "--filter", "{tenant: 7}").exitsWith(1)).contains("belongs to an undo with another");
+        undo.with("--fixed-shard-keys").succeeds();
         assertThat(db.contents("c", "{tenant: 1}")).isEqualTo(before);
         assertThat(db.contents("c", "{tenant: {$ne: 1}}")).isEqualTo(others);
+    }
+
+    @Test
+    @Tag("long")
+    void keepsAnotherTenantsDocumentAfterAResharding() {
+        db.shardByTenant("c", 5);
+        db.insert("c", "{_id: 1, tenant: 1}, {_id: 1, tenant: 7}, {_id: 2, tenant: 1}");
+        BsonTimestamp time = db.now();
+        db.delete("c", "{tenant: 1}");
+        db.admin("{reshardCollection: 'DB.c', key: {_id: 'hashed'}}");
+
+        assertThat(undo(time, "--filter", "{tenant: 1}", "--apply").exitsWith(3))
+                .contains("insert 1, replace 0", "{\"_id\": 1}: a document outside the filter")
+                .doesNotContain("created again");
+        assertThat(db.contents("c", "{tenant: 7}")).hasSize(1);
+    }
+
+    @Test
+    void asksToRenameACollectionBackInsteadOfDeletingItsDocuments() {
+        db.insert("a", "{_id: 'a'}");
+        db.insert("c", "{_id: 'c'}");
+        Map<String, Object> before = db.describe();
+        BsonTimestamp time = db.now();
+        db.admin("{renameCollection: 'DB.a', to: 'DB.c', dropTarget: true}");
+        assertThat(undo(time, "--apply").exitsWith(1)).contains(db.name() + ".a was renamed to " + db.name() + ".c");
+
+        db.admin("{renameCollection: 'DB.c', to: 'DB.b'}");
+        assertThat(new UndoRun(uri, "--ns", db.name(), "--time", time, "--dir", directory.resolve("all"), "--apply")
+                        .exitsWith(1))
+                .contains(db.name() + ".a was renamed to " + db.name() + ".b");
+
+        db.admin("{renameCollection: 'DB.b', to: 'DB.a'}");
+        assertThat(undo(time, "--apply").succeeds()).doesNotContain("Source:");
+        assertThat(db.describe()).isEqualTo(before);
+    }
+
+    @Test
+    void undoesAnOutStageFromTheTimeThatIsListed() {
+        db.insert("a", "{_id: 'a'}");
+        db.insert("c", "{_id: 'c'}");
+        Map<String, Object> before = db.describe();
+        db.run("{aggregate: 'a', pipeline: [{$out: 'c'}], cursor: {}}");
+
+        UndoRun scope = new UndoRun(uri, "--ns", db.name() + ".c");
+        assertThat(scope.with(DropUndoTest.listed(scope, "rename \\S+ to \\S+"))
+                        .with("--dir", directory, "--apply")
+                        .succeeds())
+                .contains("was created again or replaced", "insert 1, replace 0, delete 1");
+        assertThat(db.describe()).isEqualTo(before);
+    }
+
+    @Test
+    @Tag("long")
+    void restoresOddIdsAndTheLargestDocuments() {
+        db.insert("c", """
+                {_id: {a: 1, b: 2}}, {_id: {b: 2, a: 1}}, {_id: NaN, n: NaN}, {_id: null, 'a.b': {$c: 1}, z: -0.0},
+                {_id: {$ref: 'c', $id: 1}}, {_id: {r: /a/}}, {_id: {$minKey: 1}}, {_id: '$_id'}""");
+        int overhead =
+                Bsons.encode(doc("_id", 1, "n", 0, "s", "")).getByteBuffer().remaining();
+        db.collection("c").insertOne(doc("_id", 1, "n", 0, "s", "x".repeat((16 << 20) - overhead)));
+        List<String> before = db.contents("c");
+        BsonTimestamp time = db.now();
+        db.update("c", "{}", "{$set: {n: 1}}");
+        String output = undo(time, "--apply").succeeds();
+        assertThat(db.contents("c").equals(before)).isTrue();
+        new UndoRun(uri, "--revert", UndoRun.revertDirectory(output), "--apply").succeeds();
+        assertThat(db.collection("c").countDocuments(doc("n", 1))).isEqualTo(before.size());
+    }
+
+    @Test
+    @Tag("long")
+    void waitsForAnOpenTransactionAndIsSeenByChangeStreams() {
+        db.shardByTenant("c", 5);
+        db.insert(
+                "c",
+                "{_id: 1, tenant: 1, n: 0}, {_id: 2, tenant: 7, n: 0}, {_id: 3, n: 0}, {_id: 4, tenant: {$odd: 1}, n: 0}");
+        BsonTimestamp time = db.now();
+        db.update("c", "{}", "{$set: {n: 1}}");
+        try (var events = db.collection("c").watch().cursor();
+                ClientSession session = db.client().startSession()) {
+            session.startTransaction();
+            db.collection("c").updateOne(session, doc("_id", 2, "tenant", 7), doc("$set", doc("n", 2)));
+
+            assertThat(undo(time, "--apply")
+                            .on("Retrying", session::commitTransaction)
+                            .exitsWith(3))
+                    .contains("Not restored: 1", "{\"_id\": 2}: it was written again since");
+            assertThat(Stream.generate(events::next).limit(4).map(event -> event.getOperationTypeString()))
+                    .containsExactlyInAnyOrder("replace", "replace", "replace", "update");
+        }
+        assertThat(db.collection("c").distinct("_id", doc("n", 0), Integer.class))
+                .containsExactlyInAnyOrder(1, 3, 4);
     }
 
     @Test
@@ -283,6 +382,8 @@ class DocumentUndoTest {
                         "must name a database",
                         "--revert x --ns a",
                         "excludes --ns",
+                        "--ns a --time 1:1 --unique-ids --fixed-shard-keys",
+                        "excludes --fixed",
                         "--ns a --endpoint x",
                         "needs --backup")
                 .forEach((options, message) -> assertThat(

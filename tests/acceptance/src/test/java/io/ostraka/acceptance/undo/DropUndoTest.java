@@ -3,6 +3,9 @@ package io.ostraka.acceptance.undo;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.core.file.Directories;
+import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Instant;
 import java.util.List;
@@ -51,6 +54,37 @@ class DropUndoTest {
                         .with("--dir", directory.resolve("b"), "--apply")
                         .succeeds())
                 .contains("insert 10, replace 0, delete 1");
+        assertThat(db.describe()).containsExactlyInAnyOrderEntriesOf(before);
+        db.run("{dropDatabase: 1}");
+        db.admin("{removeShardFromZone: 'shard1', zone: 'DB'}");
+    }
+
+    /** A tool that is killed before it has recorded a step repeats that step. */
+    @Test
+    @Tag("long")
+    void everyStepCanBeRepeated(SharedCluster shared) throws IOException {
+        Database db = new Database(shared.client(), "undoRepeated");
+        Shop.fill(db);
+        db.insert("series", "{_id: 1, t: {$date: 2000}, m: 1}");
+        Map<String, Object> before = db.describe();
+        UndoRun undo = new UndoRun(
+                shared.cluster().connectionString(),
+                "--ns",
+                db.name(),
+                "--time",
+                db.now(),
+                "--dir",
+                directory,
+                "--apply");
+        db.admin("{movePrimary: 'DB', to: 'shard1'}");
+        assertThat(undo.succeeds()).contains("nothing to write").doesNotContain("created again");
+        db.run("{dropDatabase: 1}");
+        undo.succeeds();
+
+        for (Path record : Directories.list(directory.resolve("run-1"), "finished|.*\\.(created|journal)")) {
+            Files.delete(record);
+        }
+        assertThat(undo.succeeds()).contains("Resuming");
         assertThat(db.describe()).containsExactlyInAnyOrderEntriesOf(before);
         db.run("{dropDatabase: 1}");
         db.admin("{removeShardFromZone: 'shard1', zone: 'DB'}");

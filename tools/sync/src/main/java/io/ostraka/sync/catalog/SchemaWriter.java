@@ -31,7 +31,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
     public void create(Definition wanted) {
         write("create", wanted, wanted.options());
         Placement placement = wanted.placement();
-        if (placement.isSharded()) {
+        if (placement.isSharded() && !hasKeyDefaults(wanted)) {
             createIndexes(wanted, shardKeyIndexes(wanted));
             setZones(wanted, List.of());
             BsonDocument command = doc(
@@ -63,6 +63,21 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
         createIndexes(
                 wanted,
                 wanted.indexes().stream().filter(index -> flag(index, "unique")).toList());
+    }
+
+    /** Whether an earlier attempt has set the key's defaults, after which {@code shardCollection} cannot be repeated. */
+    private boolean hasKeyDefaults(Definition wanted) {
+        return wanted.placement().fields().get("keyDefaults") instanceof BsonDocument defaults
+                && !target.list(
+                                "config.collections",
+                                doc(
+                                        "_id",
+                                        wanted.namespace(),
+                                        "key",
+                                        wanted.placement().key(),
+                                        "keyDefaults",
+                                        defaults))
+                        .isEmpty();
     }
 
     /** Returns the indexes to create before sharding. Without any, {@code shardCollection} creates one with the default name. */

@@ -96,7 +96,7 @@ public final class Applier {
     }
 
     private void write(CollectionPlan collection, ClientSession session) {
-        Scope own = new Scope(List.of(collection.namespace()), RawDocument.EMPTY, false);
+        Scope own = new Scope(List.of(collection.namespace()), RawDocument.EMPTY);
         if (deployment.present(own).read(StateReader::collections).isEmpty()) {
             throw new UndoException(
                     collection.namespace()

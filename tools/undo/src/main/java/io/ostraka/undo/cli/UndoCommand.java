@@ -78,18 +78,18 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
                 options.scope().toBson(),
                 "time",
                 time.toString(),
-                "until",
-                Objects.toString(options.until, ""));
+                "foreignBackup",
+                options.foreignBackup);
         try (Workspace workspace = Workspace.open(Optional.ofNullable(options.directory), request);
                 BackupSource backup = backup(deployment, workspace.scratch())) {
             Context context = context(deployment, workspace);
-            PastPlanner.Request planned =
-                    new PastPlanner.Request(options.scope(), time, Optional.ofNullable(options.until), into);
+            PastPlanner.Request planned = new PastPlanner.Request(
+                    options.scope(), time, Optional.ofNullable(options.until), into, options.equalIds());
             return run(new Undo(
                     context,
                     new PastPlanner(context, new Sources(sources(deployment, backup), output), planned),
-                    program(),
-                    into));
+                    Optional.of(program()).filter(_ -> into.isEmpty()),
+                    planned.mode()));
         }
     }
 
@@ -102,7 +102,7 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
                     Workspace workspace = Workspace.open(
                             Optional.of(reverted.directory().resolve("revert")), doc("deployment", deployment.id()))) {
                 Context context = context(deployment, workspace);
-                return run(new Undo(context, new RevertPlanner(context, reverted), program(), ""));
+                return run(new Undo(context, new RevertPlanner(context, reverted), Optional.of(program()), ""));
             }
         });
     }
@@ -125,7 +125,8 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
                 ? null
                 : new BackupSource(
                         () -> options.storage.open(location, StorageOptions.OUTAGE_TIMEOUT, reporter),
-                        deployment,
+                        identity -> options.foreignBackup
+                                || deployment.backupIdentity().equals(Optional.of(identity)),
                         options.scope(),
                         scratch,
                         reporter);

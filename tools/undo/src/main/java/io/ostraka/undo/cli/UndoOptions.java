@@ -7,6 +7,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.sync.catalog.Catalog;
+import io.ostraka.undo.plan.EqualIds;
 import io.ostraka.undo.source.Scope;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -104,6 +105,11 @@ final class UndoOptions {
     @Nullable
     String backup;
 
+    @Option(
+            names = "--foreign-backup",
+            description = "Accept the backup of another deployment, such as the one that this was restored from.")
+    boolean foreignBackup;
+
     @Mixin
     StorageOptions storage = new StorageOptions();
 
@@ -119,6 +125,12 @@ final class UndoOptions {
             description =
                     "Assume that no document changed its shard key, so that an equal _id under another key is another document.")
     boolean fixedShardKeys;
+
+    @Option(
+            names = "--unique-ids",
+            description =
+                    "Assume that no _id is reused, so that an equal _id under another shard key is the same document.")
+    boolean uniqueIds;
 
     @Option(names = "--bypassDocumentValidation", description = "Also restore documents that the validator rejects.")
     boolean bypassValidation;
@@ -136,7 +148,11 @@ final class UndoOptions {
     boolean help;
 
     Scope scope() {
-        return new Scope(names, filter == null ? RawDocument.EMPTY : filter, fixedShardKeys);
+        return new Scope(names, filter == null ? RawDocument.EMPTY : filter);
+    }
+
+    EqualIds equalIds() {
+        return uniqueIds ? EqualIds.SAME_DOCUMENT : fixedShardKeys ? EqualIds.DIFFERENT_DOCUMENTS : EqualIds.UNKNOWN;
     }
 
     /** Returns what is wrong with the combination of options. {@code given} has their names. */
@@ -148,7 +164,10 @@ final class UndoOptions {
             return excluded(
                     given,
                     "--revert excludes %s",
-                    "--ns --filter --since --time --until --into --backup --endpoint --encryptionKeyFile --dir --fixed-shard-keys");
+                    "--ns --filter --since --time --until --into --backup --foreign-backup --endpoint --encryptionKeyFile --dir --fixed-shard-keys --unique-ids");
+        }
+        if (uniqueIds && fixedShardKeys) {
+            return Optional.of("--unique-ids excludes --fixed-shard-keys");
         }
         if (names.isEmpty()) {
             return Optional.of("give --ns or --revert");
@@ -160,10 +179,10 @@ final class UndoOptions {
                         ? excluded(
                                 given,
                                 "%s needs --time",
-                                "--until --apply --into --dir --fixed-shard-keys --bypassDocumentValidation --rate-limit")
+                                "--until --apply --into --dir --fixed-shard-keys --unique-ids --bypassDocumentValidation --rate-limit")
                         : excluded(given, "--time excludes %s", "--since"))
                 .or(() -> backup == null
-                        ? excluded(given, "%s needs --backup", "--endpoint --encryptionKeyFile")
+                        ? excluded(given, "%s needs --backup", "--foreign-backup --endpoint --encryptionKeyFile")
                         : storage.problem(backup))
                 .or(() -> into == null ? Optional.empty() : problemOfInto(into, given));
     }

@@ -4,7 +4,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.sync.client.Digest;
 import io.ostraka.undo.file.Sorter;
-import io.ostraka.undo.source.Scope;
 import io.ostraka.undo.source.UnavailableException;
 import java.nio.ByteBuffer;
 import java.nio.file.Path;
@@ -28,6 +27,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Comparer {
     private static final String AMBIGUOUS = "its _id occurs with several shard keys, so its counterpart is ambiguous";
+    private static final String MOVED_OR_REUSED =
+            "a document outside the filter has or had its _id under another shard key, and may be unrelated";
     private static final String UNKNOWN =
             "it entered the scope after the past state was saved, and no source covers that time any more";
     private static final int MAX_LOOKUPS = 1_000;
@@ -46,8 +47,16 @@ public final class Comparer {
         }
     }
 
+    /**
+     * How documents are paired.
+     *
+     * @param past the identity under the shard key of the wanted state, which differs after a resharding
+     * @param filtered whether the saved states lack the documents outside a filter
+     */
+    public record Rules(Identity present, Identity past, boolean filtered, EqualIds equalIds) {}
+
     private final Identity identity;
-    private final Scope scope;
+    private final Rules rules;
     private final List<SavedDocuments> sides;
     private final ChangeSink sink;
     private final Meter meter;
@@ -55,15 +64,9 @@ public final class Comparer {
     private final Set<Integer> unavailable = new HashSet<>();
     private long incompleteBytes;
 
-    public Comparer(
-            Identity identity,
-            Scope scope,
-            SavedDocuments wanted,
-            SavedDocuments expected,
-            ChangeSink sink,
-            Meter meter) {
-        this.identity = identity;
-        this.scope = scope;
+    public Comparer(Rules rules, SavedDocuments wanted, SavedDocuments expected, ChangeSink sink, Meter meter) {
+        this.rules = rules;
+        identity = rules.present();
         this.sink = sink;
         this.meter = meter;
         sides = List.of(wanted, expected);
@@ -86,6 +89,10 @@ public final class Comparer {
             Optional.ofNullable(group).ifPresent(this::accept);
             complete();
         }
+    }
+
+    private boolean fixedShardKeys() {
+        return rules.equalIds() == EqualIds.DIFFERENT_DOCUMENTS;
     }
 
     private void index(int side, Sorter sorter) {
@@ -156,13 +163,12 @@ public final class Comparer {
     private List<Versions.Version> toLookUp(Group group, int side) {
         List<Versions.Version> unpaired = group.side(1 - side).unpairedIn(group.side(side));
         List<Versions.Version> own = group.side(side).unpairedIn(group.side(1 - side));
-        if (scope.filter().isEmpty()
-                || Stream.concat(unpaired.stream(), own.stream()).noneMatch(Versions.Version::matches)) {
+        if (!rules.filtered() || Stream.concat(unpaired.stream(), own.stream()).noneMatch(Versions.Version::matches)) {
             return List.of();
         }
         return unpaired.stream()
-                .filter(version -> version.matches() || !scope.fixedShardKeys())
-                .filter(version -> !group.side(side).isProbed(version, scope.fixedShardKeys()))
+                .filter(version -> version.matches() || !fixedShardKeys())
+                .filter(version -> !group.side(side).isProbed(version, fixedShardKeys()))
                 .toList();
     }
 
@@ -180,29 +186,29 @@ public final class Comparer {
         for (Group group : incomplete.values()) {
             for (Versions.Version version : toLookUp(group, side)) {
                 values.add(identity.lookupValues(read(1 - side, version)));
-                probes.add(new SavedDocuments.Probe(group.id(), version.shardKey()));
+                probes.add(
+                        new SavedDocuments.Probe(group.id(), fixedShardKeys() ? version.shardKey() : Versions.ANY_KEY));
             }
         }
         if (probes.isEmpty() || unavailable.contains(side)) {
             return;
         }
         try {
-            sides.get(side)
-                    .lookUp(identity.lookup(values, scope.fixedShardKeys()), probes, new SavedDocuments.Listener() {
-                        @Override
-                        public void document(RawDocument document, long offset, boolean matches) {
-                            Optional.ofNullable(incomplete.get(identity.id(document)))
-                                    .ifPresent(group -> group.side(side).add(version(document, offset, matches)));
-                            meter.transfer(document.size());
-                        }
+            sides.get(side).lookUp(identity.lookup(values, fixedShardKeys()), probes, new SavedDocuments.Listener() {
+                @Override
+                public void document(RawDocument document, long offset, boolean matches) {
+                    Optional.ofNullable(incomplete.get(identity.id(document)))
+                            .ifPresent(group -> group.side(side).add(version(document, offset, matches)));
+                    meter.transfer(document.size());
+                }
 
-                        @Override
-                        public void probed(SavedDocuments.Probe probe) {
-                            Objects.requireNonNull(incomplete.get(probe.id()))
-                                    .side(side)
-                                    .markProbed(probe.shardKey());
-                        }
-                    });
+                @Override
+                public void probed(SavedDocuments.Probe probe) {
+                    Objects.requireNonNull(incomplete.get(probe.id()))
+                            .side(side)
+                            .markProbed(probe.shardKey());
+                }
+            });
         } catch (UnavailableException e) {
             unavailable.add(side);
         }
@@ -225,15 +231,15 @@ public final class Comparer {
                 group.wanted().all().size() <= 1 && group.expected().all().size() <= 1;
         if (!toLookUp(group, WANTED).isEmpty() || !toLookUp(group, EXPECTED).isEmpty()) {
             skip(group, UNKNOWN);
-        } else if (unique && unpaired.size() == 2 && !scope.fixedShardKeys()) {
-            add(Optional.of(added.getFirst()), Optional.of(gone.getFirst()), false);
+        } else if (unique && unpaired.size() == 2 && !fixedShardKeys()) {
+            replace(added.getFirst(), gone.getFirst(), false);
         } else if (gone.stream().map(Versions.Version::shardKey).distinct().count() < gone.size()) {
             skip(group, AMBIGUOUS);
-        } else if (scope.fixedShardKeys()
+        } else if (fixedShardKeys()
                 || gone.isEmpty()
                 || added.isEmpty()
                 || unpaired.stream().allMatch(Versions.Version::matches)) {
-            boolean shared = !unique || scope.fixedShardKeys();
+            boolean shared = !unique || fixedShardKeys();
             added.stream()
                     .filter(Versions.Version::matches)
                     .forEach(each -> add(Optional.of(each), Optional.empty(), shared));
@@ -253,10 +259,10 @@ public final class Comparer {
             return;
         }
         if (wanted.size() == 1 && expected.size() == 1) {
-            add(
-                    Optional.of(expected.getFirst()),
-                    Optional.of(wanted.getFirst()),
-                    scope.fixedShardKeys() || group.expected().all().size() > 1);
+            replace(
+                    expected.getFirst(),
+                    wanted.getFirst(),
+                    fixedShardKeys() || group.expected().all().size() > 1);
         } else {
             skip(group, AMBIGUOUS);
         }
@@ -264,6 +270,20 @@ public final class Comparer {
 
     private static Digest sum(List<Versions.Version> versions) {
         return versions.stream().map(Versions.Version::digest).reduce(Digest.EMPTY, Digest::plus);
+    }
+
+    /** Under another shard key, a document outside the filter can be another tenant's. */
+    private void replace(Versions.Version expected, Versions.Version wanted, boolean sharedId) {
+        RawDocument from = read(EXPECTED, expected);
+        RawDocument to = read(WANTED, wanted);
+        if (rules.equalIds() != EqualIds.SAME_DOCUMENT
+                && !(expected.matches() && wanted.matches())
+                && Stream.of(identity, rules.past())
+                        .anyMatch(key -> !key.shardKey(from).equals(key.shardKey(to)))) {
+            sink.skip(to, MOVED_OR_REUSED);
+        } else {
+            sink.add(new Change(Optional.of(from), Optional.of(to), sharedId), wanted.offset());
+        }
     }
 
     private void add(Optional<Versions.Version> expected, Optional<Versions.Version> wanted, boolean sharedId) {

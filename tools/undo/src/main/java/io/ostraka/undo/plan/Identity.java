@@ -83,7 +83,7 @@ public final class Identity {
     RawDocument lookup(List<RawDocument> values, boolean targeted) {
         RawBuilder filter = new RawBuilder();
         addIn(filter, "_id", values, "id");
-        if (targeted && !keyFields.isEmpty() && values.stream().allMatch(each -> isLiteral(field(each, "key")))) {
+        if (targeted && !keyFields.isEmpty() && values.stream().allMatch(each -> fitsIn(field(each, "key")))) {
             addIn(filter, keyFields.getFirst().text(), values, "key");
         }
         return filter.build();
@@ -99,6 +99,14 @@ public final class Identity {
 
     private static RawCursor field(RawDocument values, String name) {
         return Objects.requireNonNull(values.find(name));
+    }
+
+    /** Unlike {@code $eq}, {@code $in} rejects a document that looks like an operator. */
+    private static boolean fitsIn(RawCursor value) {
+        return isLiteral(value)
+                && !(value.type() == BsonType.DOCUMENT
+                        && !value.document().isEmpty()
+                        && value.document().firstName().startsWith("$"));
     }
 
     private static boolean isLiteral(RawCursor value) {

@@ -18,10 +18,10 @@ import org.jspecify.annotations.NullMarked;
 /**
  * A directory with all that an undo will write. It needs no source, so it can be resumed and reverted at any time.
  *
- * @param into the value of {@code --into}, or the empty string
+ * @param mode tells it from the plans of the same past state with other options
  */
 @NullMarked
-public record Plan(Path directory, String deploymentId, String into, List<CollectionPlan> collections) {
+public record Plan(Path directory, String deploymentId, String mode, List<CollectionPlan> collections) {
     private static final String MANIFEST = "plan";
     private static final int FORMAT = 1;
 
@@ -40,7 +40,7 @@ public record Plan(Path directory, String deploymentId, String into, List<Collec
         return new Plan(
                 directory,
                 text(header, "deploymentId"),
-                text(header, "into"),
+                text(header, "mode"),
                 records.stream()
                         .skip(1)
                         .map(each -> new CollectionPlan(
@@ -53,7 +53,7 @@ public record Plan(Path directory, String deploymentId, String into, List<Collec
     /** Completes the directory, after the files of its collections. */
     public Plan write() {
         Stream<BsonDocument> records = Stream.concat(
-                Stream.of(doc("format", FORMAT, "deploymentId", deploymentId, "into", into)),
+                Stream.of(doc("format", FORMAT, "deploymentId", deploymentId, "mode", mode)),
                 collections.stream()
                         .map(each -> doc(
                                 "collection",

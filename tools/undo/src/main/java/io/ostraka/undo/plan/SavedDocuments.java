@@ -30,7 +30,7 @@ public interface SavedDocuments extends AutoCloseable {
         public void close() {}
     };
 
-    /** A lookup of an {@code _id}, made for a document with a shard key. */
+    /** A lookup of an {@code _id} under one shard key, or under {@link Versions#ANY_KEY}. */
     record Probe(ByteBuffer id, ByteBuffer shardKey) {}
 
     /** Receives saved documents, which can repeat, and the lookups that are complete. */

@@ -3,6 +3,7 @@ package io.ostraka.undo.plan;
 import static io.ostraka.sync.client.Bsons.text;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.file.RecordFile;
@@ -15,6 +16,7 @@ import java.nio.file.Path;
 import java.util.ArrayDeque;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
@@ -22,6 +24,7 @@ import java.util.TreeMap;
 import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -53,6 +56,19 @@ public final class SavedState {
                                 .toList())
                 .forEach(description -> byName.put(text(description, "ns"), CollectionInfo.of(description)));
         return byName;
+    }
+
+    /** Returns the namespaces by UUID, of all collections in the scope's databases. */
+    public Map<BsonValue, String> namespacesByUuid() {
+        Map<BsonValue, String> namespaces = new HashMap<>();
+        for (String database : scope.databases()) {
+            saved(Io.nameOf(database) + ".uuids", reader -> List.of(reader.uuids(database)))
+                    .getFirst()
+                    .forEach((name, uuid) -> namespaces.put(uuid, database + "." + name));
+        }
+        // The target of $out gets the UUID of a temporary collection.
+        namespaces.values().removeIf(namespace -> !Catalog.isUserNamespace(namespace));
+        return namespaces;
     }
 
     /** Returns a few documents that are derived from the state. */

@@ -12,6 +12,9 @@ final class Versions {
     /** A saved document. {@code matches} says whether it matches the scope's filter, and thereby which file holds it. */
     record Version(ByteBuffer shardKey, Digest digest, long offset, boolean matches) {}
 
+    /** The key of a lookup that was not limited to a shard key. */
+    static final ByteBuffer ANY_KEY = ByteBuffer.allocate(0);
+
     private final List<Version> all = new ArrayList<>(1);
     private final List<ByteBuffer> probedKeys = new ArrayList<>(0);
 
@@ -46,6 +49,6 @@ final class Versions {
 
     /** Whether a lookup would find nothing new for a document of the other state. */
     boolean isProbed(Version counterpart, boolean fixedShardKeys) {
-        return fixedShardKeys ? probedKeys.contains(counterpart.shardKey()) : !probedKeys.isEmpty();
+        return probedKeys.contains(ANY_KEY) || (fixedShardKeys && probedKeys.contains(counterpart.shardKey()));
     }
 }

@@ -12,6 +12,7 @@ import io.ostraka.undo.file.RecordFile;
 import io.ostraka.undo.plan.ChangeSink;
 import io.ostraka.undo.plan.CollectionPlan;
 import io.ostraka.undo.plan.Comparer;
+import io.ostraka.undo.plan.EqualIds;
 import io.ostraka.undo.plan.Identity;
 import io.ostraka.undo.plan.Layout;
 import io.ostraka.undo.plan.SavedDocuments;
@@ -27,10 +28,12 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,7 +46,13 @@ public final class PastPlanner implements Planner {
      * @param until the end of the period to undo; empty for a rewind
      * @param into the collection or database for a copy; empty to write in place
      */
-    public record Request(Scope scope, RequestedTime time, Optional<RequestedTime> until, String into) {}
+    public record Request(
+            Scope scope, RequestedTime time, Optional<RequestedTime> until, String into, EqualIds equalIds) {
+        /** Describes the options that can change while the saved past state stays the same. */
+        public String mode() {
+            return until.map(Object::toString).orElse("") + " " + equalIds + " " + into;
+        }
+    }
 
     private final Context context;
     private final Sources sources;
@@ -60,15 +69,18 @@ public final class PastPlanner implements Planner {
     @Override
     public List<CollectionPlan> plan(Path directory) {
         Source.Resolved time = resolve("past", request.time());
-        Optional<Source.Resolved> end = request.until().map(requested -> resolve("until", requested));
+        String untilName =
+                "until-" + Io.nameOf(request.until().map(Object::toString).orElse(""));
+        Optional<Source.Resolved> end = request.until().map(requested -> resolve(untilName, requested));
         checkTimes(time, end);
         SavedState past = saved("past", time);
-        Optional<SavedState> until = end.map(resolved -> saved("until", resolved));
+        Optional<SavedState> until = end.map(resolved -> saved(untilName, resolved));
         Map<String, CollectionInfo> then = past.collections();
         if (then.isEmpty()) {
             throw new UndoException(
                     "No collection of " + String.join(", ", scope.names()) + " existed at " + time.description() + ".");
         }
+
         Map<String, CollectionInfo> atEnd = until.map(SavedState::collections).orElse(Map.of());
         SavedState present = new SavedState(
                 context.workspace().scratch().resolve("present"),
@@ -79,8 +91,19 @@ public final class PastPlanner implements Planner {
             return copies(directory, past);
         }
         Map<String, CollectionInfo> now = present.collections();
-        Targets targets = new Targets(scope, past, then, until.isPresent() ? atEnd : now, now, context.output());
-        List<CollectionPlan> plans = targets.plans(directory);
+        Map<BsonValue, String> pastNames = needsPastNames(then, now) ? past.namespacesByUuid() : Map.of();
+        Targets targets =
+                new Targets(scope, past, pastNames, then, until.isPresent() ? atEnd : now, now, context.output());
+        List<CollectionPlan> plans;
+        try {
+            plans = targets.plans(directory);
+        } catch (Targets.ObstacleException e) {
+            // The history may have expired when the command is repeated.
+            past.save(then.values());
+            until.ifPresent(state -> state.save(atEnd.values()));
+            targets.saveLayouts();
+            throw e;
+        }
         // The layouts and these documents are all that needs the history, apart from lookups.
         past.save(then.values());
         until.ifPresent(state -> state.save(atEnd.values()));
@@ -88,13 +111,34 @@ public final class PastPlanner implements Planner {
                 .map(plan -> {
                     if (until.isPresent()) {
                         return context.writeUnlessChanged(
-                                plan, scope, sink -> compare(plan, plan.namespace(), past, until, sink));
+                                plan,
+                                scope,
+                                sink -> compare(
+                                        plan,
+                                        then.getOrDefault(plan.namespace(), plan.collection()),
+                                        past,
+                                        until,
+                                        sink));
                     }
                     present.save(Stream.ofNullable(now.get(plan.namespace())).toList());
                     return context.write(
-                            plan, sink -> compare(plan, plan.namespace(), past, Optional.of(present), sink));
+                            plan,
+                            sink -> compare(
+                                    plan,
+                                    then.getOrDefault(plan.namespace(), plan.collection()),
+                                    past,
+                                    Optional.of(present),
+                                    sink));
                 })
                 .toList();
+    }
+
+    /** The names are on the primary shard, which a backup need not restore for collections that are still the same. */
+    private boolean needsPastNames(Map<String, CollectionInfo> then, Map<String, CollectionInfo> now) {
+        return scope.databases().stream().anyMatch(scope.names()::contains)
+                || !then.keySet().equals(now.keySet())
+                || !now.values().stream()
+                        .allMatch(present -> present.continues(Objects.requireNonNull(then.get(present.namespace()))));
     }
 
     /** Resolves a time once, because the sources may not cover it when the command is repeated. */
@@ -147,7 +191,7 @@ public final class PastPlanner implements Planner {
                 ? request.into()
                 : request.into() + "." + Namespace.parse(namespace).collection();
         Scope targets = new Scope(
-                originals.stream().map(CollectionInfo::namespace).map(target).toList(), RawDocument.EMPTY, false);
+                originals.stream().map(CollectionInfo::namespace).map(target).toList(), RawDocument.EMPTY);
         context.deployment().present(targets).read(StateReader::collections).stream()
                 .findFirst()
                 .ifPresent(existing -> {
@@ -158,19 +202,28 @@ public final class PastPlanner implements Planner {
                 .map(original -> {
                     CollectionInfo copy = original.asCopy(target.apply(original.namespace()));
                     CollectionPlan plan = new CollectionPlan(directory, copy, SchemaPlan.creating(copy, Layout.NONE));
-                    return context.write(
-                            plan, sink -> compare(plan, original.namespace(), past, Optional.empty(), sink));
+                    return context.write(plan, sink -> compare(plan, original, past, Optional.empty(), sink));
                 })
                 .toList();
     }
 
     private void compare(
-            CollectionPlan plan, String namespace, SavedState past, Optional<SavedState> later, ChangeSink sink) {
+            CollectionPlan plan,
+            CollectionInfo original,
+            SavedState past,
+            Optional<SavedState> later,
+            ChangeSink sink) {
+        String namespace = original.namespace();
+        Comparer.Rules rules = new Comparer.Rules(
+                new Identity(plan.collection()),
+                new Identity(original),
+                !scope.filter().isEmpty(),
+                request.equalIds());
         context.meter().begin("Comparing " + namespace, 0);
         try (SavedDocuments wanted = past.open(namespace);
                 SavedDocuments expected =
                         later.map(state -> state.open(namespace)).orElse(SavedDocuments.NONE)) {
-            new Comparer(new Identity(plan.collection()), scope, wanted, expected, sink, context.meter())
+            new Comparer(rules, wanted, expected, sink, context.meter())
                     .run(context.workspace().scratch().resolve("digests"));
         }
     }

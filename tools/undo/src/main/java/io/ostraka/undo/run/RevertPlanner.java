@@ -28,7 +28,7 @@ public record RevertPlanner(Context context, Plan reverted) implements Planner {
     }
 
     private Optional<CollectionPlan> plan(Path directory, CollectionPlan applied) {
-        Scope scope = new Scope(List.of(applied.namespace()), RawDocument.EMPTY, false);
+        Scope scope = new Scope(List.of(applied.namespace()), RawDocument.EMPTY);
         Optional<CollectionInfo> present = context.deployment().present(scope).read(StateReader::collections).stream()
                 .filter(each -> !each.isView())
                 .findFirst();

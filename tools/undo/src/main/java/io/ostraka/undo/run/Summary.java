@@ -36,17 +36,14 @@ final class Summary {
     private static final int MAX_JSON_LENGTH = 160;
 
     private final CollectionPlan plan;
-    private final Identity identity;
     private final Expiry expiry;
     private final Map<Change.Kind, Long> counts = new EnumMap<>(Change.Kind.class);
     private final Map<Change.Kind, List<String>> examples = new EnumMap<>(Change.Kind.class);
     private final Map<String, Long> expiring = new TreeMap<>();
-    private long moved;
     private long addedBytes;
 
     Summary(CollectionPlan plan) {
         this.plan = plan;
-        identity = new Identity(plan.collection());
         expiry = new Expiry(plan);
         plan.forEachChange(this::add);
     }
@@ -56,9 +53,6 @@ final class Summary {
             examples.computeIfAbsent(change.kind(), _ -> new ArrayList<>()).add(example(change));
         }
         change.wanted().flatMap(expiry::deleterOf).ifPresent(deleter -> expiring.merge(deleter, 1L, Long::sum));
-        if (change.documents().stream().map(identity::shardKey).distinct().count() > 1) {
-            moved++;
-        }
         addedBytes += change.wanted().map(RawDocument::size).orElse(0)
                 - change.expected().map(RawDocument::size).orElse(0);
     }
@@ -131,11 +125,6 @@ final class Summary {
         examples.values().forEach(some -> some.forEach(example -> lines.add("  " + example)));
         expiring.forEach((deleter, count) -> lines.add("  Warning: " + deleter + " will delete " + count(count)
                 + " of these documents again within an hour. Raise its limit first, or use --into."));
-        if (moved > 0) {
-            lines.add(
-                    "  Warning: " + count(moved)
-                            + " of the replacements change a shard key. If those are different documents with equal _ids, add --fixed-shard-keys.");
-        }
         if (collection.isCapped() && !plan.schema().creates() && countOf(Change.Kind.INSERT) > 0) {
             lines.add("  Warning: the inserted documents will be the last in the order of this capped collection.");
         }

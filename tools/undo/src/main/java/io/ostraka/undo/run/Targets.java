@@ -14,11 +14,13 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Decides which collections an undo writes to, and which of them it creates.
  *
+ * @param pastNames see {@link SavedState#namespacesByUuid}
  * @param then the collections of the past state
  * @param atEnd those at the end of the period that is undone; for a rewind, the present ones
  */
@@ -26,10 +28,27 @@ import org.jspecify.annotations.NullMarked;
 record Targets(
         Scope scope,
         SavedState past,
+        Map<BsonValue, String> pastNames,
         Map<String, CollectionInfo> then,
         Map<String, CollectionInfo> atEnd,
         Map<String, CollectionInfo> now,
         Output output) {
+    /** The user must rename a collection before the undo can run. */
+    static final class ObstacleException extends UndoException {
+        ObstacleException(String message) {
+            super(message);
+        }
+    }
+
+    /** Saves the layouts that the undo can need once an obstacle is gone. */
+    void saveLayouts() {
+        then.values().stream()
+                .filter(before -> Optional.ofNullable(now.get(before.namespace()))
+                        .filter(present -> present.continues(before))
+                        .isEmpty())
+                .forEach(before -> Layout.of(past, before));
+    }
+
     List<CollectionPlan> plans(Path directory) {
         scope.names().stream()
                 .filter(name -> name.contains(".") && !then.containsKey(name) && !atEnd.containsKey(name))
@@ -49,7 +68,7 @@ record Targets(
         CollectionInfo present = now.get(namespace);
         if (present == null) {
             if (before == null || atEnd.containsKey(namespace)) {
-                return leaveOut(namespace + " was dropped after the time of --until");
+                return leaveOut(namespace + " was dropped or renamed after the time of --until");
             }
             return before.isView() && !isWhole() ? Optional.empty() : Optional.of(creating(directory, before));
         }
@@ -59,27 +78,43 @@ record Targets(
                     ? leaveOut(namespace + " is or was a view, and only a dropped view is restored")
                     : Optional.empty();
         }
+        checkNotRenamed(present);
         if (before == null) {
-            output.warn(
-                    namespace
-                            + " did not exist at that time, so its documents in the scope will be deleted. If it was renamed since, rename it back instead.");
+            output.warn(namespace + " did not exist at that time, so its documents in the scope will be deleted.");
             return Optional.of(new CollectionPlan(directory, present, SchemaPlan.NOTHING));
         }
         return Optional.of(existing(directory, before, present));
     }
 
+    /** A renamed collection's documents would count as new and be deleted, although no other collection has them. */
+    private void checkNotRenamed(CollectionInfo present) {
+        present.uuids().stream()
+                .flatMap(uuid -> Stream.ofNullable(pastNames.get(uuid)))
+                .filter(name -> !name.equals(present.namespace()))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw new ObstacleException(
+                            name + " was renamed to " + present.namespace()
+                                    + " since, and the undo would delete its documents. Rename it back and repeat the command, or use --into.");
+                });
+    }
+
     private CollectionPlan existing(Path directory, CollectionInfo before, CollectionInfo present) {
+        if (Optional.ofNullable(atEnd.get(before.namespace()))
+                .filter(later -> !later.continues(before))
+                .isPresent()) {
+            output.warn(
+                    before.namespace()
+                            + " was created again or replaced since, so its new documents in the scope will be deleted. They may exist nowhere else.");
+        }
         if (!isWhole()) {
             return new CollectionPlan(directory, present, SchemaPlan.NOTHING);
         }
         // An application that writes to a dropped collection creates it again, unsharded and without options.
-        boolean recreated = !before.hasSameUuid(present) && present.sharding().isEmpty();
+        boolean recreated = !present.continues(before) && present.sharding().isEmpty();
         boolean sameOptions = ListedOptions.areEquivalent(before.creationOptions(), present.creationOptions());
         if (recreated && !sameOptions) {
-            // The history may have expired when the command is repeated.
-            var _ = Layout.of(past, before);
-            past.save(then.values());
-            throw new UndoException(before.namespace() + " was created again with other options than "
+            throw new ObstacleException(before.namespace() + " was created again with other options than "
                     + before.options().toJson()
                     + ". Rename it to outside the scope and repeat the command, or use --into.");
         }

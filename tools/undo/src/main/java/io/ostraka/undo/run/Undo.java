@@ -15,14 +15,14 @@ import org.jspecify.annotations.NullMarked;
  * Runs one undo: it plans, reports and, if asked, applies. A {@link Planner} writes every change, with the document that it
  * replaces, to disk before the first is applied. See decision 96.
  *
- * @param program the start of a command that reaches the same deployment
- * @param into the value of {@code --into}, or the empty string
+ * @param program the start of a command that reaches the same deployment; empty for a copy, which needs no revert
+ * @param mode see {@link Plan}
  */
 @NullMarked
-public record Undo(Context context, Planner planner, String program, String into) {
+public record Undo(Context context, Planner planner, Optional<String> program, String mode) {
     /** Reports what {@link #apply} would do. */
     public void preview() {
-        if (context.workspace().unfinishedRun(into).isPresent()) {
+        if (context.workspace().unfinishedRun(mode).isPresent()) {
             print("An earlier run was interrupted. --apply resumes it, and this report shows what differs now.");
         }
         Plan plan = plan();
@@ -34,7 +34,7 @@ public record Undo(Context context, Planner planner, String program, String into
 
     /** Returns whether everything was restored. */
     public boolean apply(boolean bypassValidation) {
-        Optional<Plan> unfinished = context.workspace().unfinishedRun(into);
+        Optional<Plan> unfinished = context.workspace().unfinishedRun(mode);
         unfinished.ifPresent(run -> print("Resuming " + run.directory()));
         Plan plan = unfinished.orElseGet(this::plan);
         if (unfinished.isEmpty()) {
@@ -47,9 +47,9 @@ public record Undo(Context context, Planner planner, String program, String into
             plan = context.workspace().start(plan);
         }
         planner.beforeApplying();
-        if (into.isEmpty()) {
+        if (program.isPresent()) {
             print("The documents that this replaces or deletes are saved. To put them back, run:");
-            print("  " + program + " --revert "
+            print("  " + program.get() + " --revert "
                     + Reporter.quote(
                             plan.directory().toAbsolutePath().normalize().toString()) + " --apply");
         }
@@ -67,7 +67,7 @@ public record Undo(Context context, Planner planner, String program, String into
     private Plan plan() {
         Path directory = context.workspace().newPreview();
         try {
-            return new Plan(directory, context.deployment().id(), into, planner.plan(directory)).write();
+            return new Plan(directory, context.deployment().id(), mode, planner.plan(directory)).write();
         } catch (RuntimeException e) {
             Io.delete(directory);
             throw e;

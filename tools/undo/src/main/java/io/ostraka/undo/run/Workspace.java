@@ -23,8 +23,9 @@ import org.jspecify.annotations.NullMarked;
  * The directory of one undo, which this process has locked.
  *
  * <pre>
- * request         the deployment, the scope and the times
- * past/, until/   the saved states
+ * request         the deployment, the scope and the past time
+ * past/           the saved past state
+ * until-ID/       the saved state of one value of --until
  * preview/        the latest plan that was not applied
  * run-N/          a plan that is being applied, or was applied; its revert/ is a workspace too
  * scratch/        temporary files
@@ -115,11 +116,11 @@ public final class Workspace implements AutoCloseable {
         return Plan.read(run);
     }
 
-    Optional<Plan> unfinishedRun(String into) {
+    Optional<Plan> unfinishedRun(String mode) {
         return runs().stream()
                 .filter(run -> !Files.exists(run.resolve(FINISHED)))
                 .map(Plan::read)
-                .filter(plan -> plan.into().equals(into))
+                .filter(plan -> plan.mode().equals(mode))
                 .findFirst();
     }
 

@@ -51,40 +51,27 @@ final class BackupReader implements StateReader, AutoCloseable {
         this.scope = scope;
     }
 
-    /** A restored cluster keeps its ID. A restored replica set does not, so its backups cannot be told from others. */
-    void checkBelongsTo(Deployment deployment) {
-        if (stores.isSharded()
-                && deployment.endpoint().isSharded()
-                && !config("version", doc())
-                        .getFirst()
-                        .toBson()
-                        .getObjectId("clusterId")
-                        .getValue()
-                        .toHexString()
-                        .equals(deployment.id())) {
-            throw new UndoException("The backup belongs to another cluster.");
-        }
-    }
-
     @Override
     public List<CollectionInfo> collections() {
         return scope.databases().stream()
-                .flatMap(database -> scope.namespacesIn(database, () -> names(database)).stream())
+                .flatMap(database -> scope.namespacesIn(database, () -> uuids(database).keySet().stream()).stream())
                 .flatMap(namespace -> describe(namespace).stream())
                 .toList();
     }
 
-    private Stream<String> names(String database) {
-        List<String> names = new ArrayList<>();
+    @Override
+    public BsonDocument uuids(String database) {
+        BsonDocument uuids = doc();
         primaryShard(database).ifPresent(shard -> {
             try (Snapshot snapshot = stores.open(shard)) {
-                names.addAll(SnapshotCatalogCommand.names(snapshot.catalog(), database));
+                uuids.putAll(SnapshotCatalogCommand.uuids(snapshot.catalog(), database));
             }
         });
-        config("collections", doc("_id", doc("$gt", database + ".", "$lt", database + "/")))
+        config("collections", doc("_id", doc("$gt", database + ".", "$lt", database + "/"))).stream()
+                .map(RawDocument::toBson)
                 .forEach(tracked ->
-                        names.add(Namespace.parse(text(tracked.toBson(), "_id")).collection()));
-        return names.stream();
+                        uuids.put(Namespace.parse(text(tracked, "_id")).collection(), tracked.getBinary("uuid")));
+        return uuids;
     }
 
     private Optional<CollectionInfo> describe(Namespace namespace) {

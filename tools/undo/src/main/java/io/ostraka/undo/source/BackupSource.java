@@ -16,7 +16,9 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.UUID;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -25,18 +27,22 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class BackupSource implements Source, AutoCloseable {
     private final Io.Call<Archive> opener;
-    private final Deployment deployment;
+    private final Predicate<UUID> accepted;
     private final Scope scope;
     private final Path directory;
     private final Reporter reporter;
     private final Map<BsonTimestamp, BackupReader> readers = new HashMap<>();
     private @Nullable Archive archive;
 
-    /** It restores into {@code directory}, and deletes what it restored when it is closed. */
+    /**
+     * It restores into {@code directory}, and deletes what it restored when it is closed.
+     *
+     * @param accepted tests the identity of the deployment that was backed up
+     */
     public BackupSource(
-            Io.Call<Archive> opener, Deployment deployment, Scope scope, Path directory, Reporter reporter) {
+            Io.Call<Archive> opener, Predicate<UUID> accepted, Scope scope, Path directory, Reporter reporter) {
         this.opener = opener;
-        this.deployment = deployment;
+        this.accepted = accepted;
         this.scope = scope;
         this.directory = directory;
         this.reporter = reporter;
@@ -45,6 +51,13 @@ public final class BackupSource implements Source, AutoCloseable {
     private Archive archive() {
         if (archive == null) {
             archive = Io.get(opener);
+            if (Io.get(archive::oldest)
+                    .filter(oldest -> !accepted.test(oldest.identity()))
+                    .isPresent()) {
+                throw new UndoException(
+                        archive
+                                + " holds backups of another deployment. If this one was restored from them, or replaces that one, add --foreign-backup.");
+            }
         }
         return archive;
     }
@@ -90,7 +103,6 @@ public final class BackupSource implements Source, AutoCloseable {
                                 directory.resolve("restored-" + readers.size()),
                                 reporter),
                         scope));
-        reader.checkBelongsTo(deployment);
         return new State() {
             @Override
             public <T> T read(Function<StateReader, T> work) {

@@ -12,10 +12,11 @@ import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.client.Bsons;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
@@ -68,8 +69,17 @@ public record CollectionInfo(RawBsonDocument stored) {
                 : Collation.SIMPLE;
     }
 
-    public boolean hasSameUuid(CollectionInfo other) {
-        return Objects.equals(stored.get("uuid"), other.stored.get("uuid"));
+    /** Returns its UUID, and those that it had before it was resharded or moved. */
+    public List<BsonValue> uuids() {
+        return Stream.concat(
+                        Stream.ofNullable(stored.get("uuid")),
+                        sharding().getArray("formerly", new BsonArray()).stream())
+                .toList();
+    }
+
+    /** Whether it is an earlier collection, rather than another that has taken the name. */
+    public boolean continues(CollectionInfo earlier) {
+        return uuids().contains(earlier.stored.get("uuid"));
     }
 
     /** Returns the options as {@code create} takes them. */

@@ -11,6 +11,8 @@ import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Workers;
 import java.time.Instant;
 import java.util.Optional;
+import java.util.UUID;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -19,10 +21,17 @@ import org.jspecify.annotations.NullMarked;
  * The live deployment when the tool connected.
  *
  * @param id identifies it regardless of its addresses
+ * @param backupIdentity the identity in its backups, which a restored copy does not share
  * @param now a cluster time that is not before any acknowledged write
  */
 @NullMarked
-public record Deployment(Endpoint endpoint, Workers workers, String id, BsonTimestamp now, TimeEncoding encoding) {
+public record Deployment(
+        Endpoint endpoint,
+        Workers workers,
+        String id,
+        Optional<UUID> backupIdentity,
+        BsonTimestamp now,
+        TimeEncoding encoding) {
     /** {@code database} is one that the user may read. */
     public static Deployment of(Endpoint endpoint, Workers workers, String database) {
         if (!endpoint.isOstraka()) {
@@ -36,6 +45,7 @@ public record Deployment(Endpoint endpoint, Workers workers, String id, BsonTime
                 endpoint,
                 workers,
                 text(listing, "deploymentId"),
+                Optional.ofNullable(listing.getBinary("backupIdentity", null)).map(BsonBinary::asUuid),
                 listing.getTimestamp("atClusterTime"),
                 flag(listing, "signedIncrements") ? TimeEncoding.SIGNED : TimeEncoding.UNSIGNED);
     }

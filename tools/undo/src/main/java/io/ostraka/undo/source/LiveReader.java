@@ -40,13 +40,17 @@ public record LiveReader(Endpoint endpoint, Scope scope, Optional<BsonTimestamp>
     @Override
     public List<CollectionInfo> collections() {
         return scope.databases().stream()
-                .flatMap(database ->
-                        scope.namespacesIn(database, () -> Bsons.strings(listing(database), "names").stream()).stream())
+                .flatMap(database -> scope.namespacesIn(database, () -> uuids(database).keySet().stream()).stream())
                 .flatMap(namespace ->
                         Stream.ofNullable(catalog(namespace.database(), doc("collection", namespace.collection()))
                                 .getDocument("collection", null)))
                 .map(CollectionInfo::of)
                 .toList();
+    }
+
+    @Override
+    public BsonDocument uuids(String database) {
+        return listing(database).getDocument("uuids");
     }
 
     private RawBsonDocument catalog(String database, BsonDocument arguments) {

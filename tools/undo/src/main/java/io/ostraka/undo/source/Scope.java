@@ -16,10 +16,9 @@ import org.jspecify.annotations.NullMarked;
  * The documents that an undo concerns.
  *
  * @param names databases and namespaces
- * @param fixedShardKeys whether documents with equal {@code _id} and different shard keys are always different documents
  */
 @NullMarked
-public record Scope(List<String> names, RawDocument filter, boolean fixedShardKeys) {
+public record Scope(List<String> names, RawDocument filter) {
     public Scope {
         names = names.stream().distinct().sorted().toList();
     }
@@ -53,6 +52,6 @@ public record Scope(List<String> names, RawDocument filter, boolean fixedShardKe
     }
 
     public BsonDocument toBson() {
-        return doc("names", names, "filter", new BsonBinary(filter.toByteArray()), "fixedShardKeys", fixedShardKeys);
+        return doc("names", names, "filter", new BsonBinary(filter.toByteArray()));
     }
 }

@@ -8,7 +8,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.TimeEncoding;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.ListedOptions;
@@ -22,7 +21,7 @@ import io.ostraka.replicaset.ReplicaSetConfig;
 import java.util.List;
 import java.util.function.IntSupplier;
 import org.bson.BsonArray;
-import org.bson.BsonString;
+import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
@@ -31,12 +30,15 @@ import org.jspecify.annotations.NullMarked;
  * Implements {@code snapshotCatalog}, with which {@code ostraka undo} reads the definitions of a past time.
  *
  * <pre>
- * { snapshotCatalog: 1 }              →  { names, atClusterTime, deploymentId, signedIncrements, clusterMember }
+ * { snapshotCatalog: 1 }              →  { uuids: { name: UUID }, atClusterTime, deploymentId, backupIdentity?, signedIncrements, clusterMember }
  * { snapshotCatalog: 1, collection }  →  { collection?: { ns, uuid, options, indexes, searchIndexes } }
  * </pre>
  */
 @NullMarked
 public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalogRequest> {
+    /** The field with the identity that {@code backupLease} reports. A replica set that has none has no backups. */
+    private static final String BACKUP_IDENTITY = "backupIdentity";
+
     private final SnapshotOpener reading;
     private final ReplicaSet replicaSet;
     private final PlacementGuard guard;
@@ -59,10 +61,10 @@ public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalo
                 snapshot.find(request.collection().get()).ifPresent(entry -> reply.put("collection", describe(entry)));
                 return reply.build();
             }
-            List<BsonString> names = names(snapshot.catalog(), request.database()).stream()
-                    .map(BsonString::new)
-                    .toList();
-            return reply.put("names", new BsonArray(names))
+            reading.currentCatalog()
+                    .find(Catalog.SET_CONFIG)
+                    .ifPresent(entry -> reply.put(BACKUP_IDENTITY, entry.uuidValue()));
+            return reply.put("uuids", uuids(snapshot.catalog(), request.database()))
                     .put(
                             "atClusterTime",
                             SnapshotTime.of(operation).orElseGet(() -> new BsonTimestamp(snapshot.time())))
@@ -79,13 +81,13 @@ public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalo
         }
     }
 
-    /** Returns the names of a database's collections and views. */
-    public static List<String> names(Catalog catalog, String database) {
-        return catalog.ofDatabase(database).stream()
-                .map(CollectionEntry::namespace)
-                .filter(SnapshotCatalogRequest::isListed)
-                .map(Namespace::collection)
-                .toList();
+    /** Returns the UUIDs of a database's collections and views by name. */
+    public static BsonDocument uuids(Catalog catalog, String database) {
+        BsonDocument uuids = new BsonDocument();
+        catalog.ofDatabase(database).stream()
+                .filter(entry -> SnapshotCatalogRequest.isListed(entry.namespace()))
+                .forEach(entry -> uuids.put(entry.namespace().collection(), entry.uuidValue()));
+        return uuids;
     }
 
     public static RawDocument describe(CollectionEntry entry) {
