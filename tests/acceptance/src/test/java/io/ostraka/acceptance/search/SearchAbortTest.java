@@ -69,7 +69,7 @@ class SearchAbortTest {
                     unwritable,
                     recipient.snapshots(),
                     recipient::truncate,
-                    _ -> DocumentStream.of(List.of()),
+                    (_, _) -> DocumentStream.of(List.of()),
                     recipient.diskMonitor(),
                     recipient.taskRunner(),
                     clock))) {
