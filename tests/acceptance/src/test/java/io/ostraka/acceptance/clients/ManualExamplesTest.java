@@ -34,7 +34,10 @@ class ManualExamplesTest {
             assertThat(result.exitCode()).as(result.output()).isZero();
             assertThat(result.output())
                     .contains(
-                            "users: 50000", "1 / 2,1 / 1,2", "Garden chair, Garden table / Oak 2, Elm 1 / 3,1 then 2");
+                            "users: 50000",
+                            "1 / 2,1 / 1,2",
+                            "Garden chair, Garden table / Oak 2, Elm 1 / 3,1 then 2",
+                            "Hourly means: 29.5, 89.5");
         }
     }
 }
