@@ -45,6 +45,7 @@ class ReferenceTablesTest {
             Search indexes of a collection; query.search.SearchIndexChange; MAX_INDEXES
             Dynamic fields of a search index; search.DynamicFields; MAX_FIELDS
             A synonym collection; search.Synonyms; MAX_SOURCE_BYTES
+            A word of a fuzzy search; search.TextQueries; MAX_FUZZY_BYTES
             Dimensions of a vector; query.search.Vectors; MAX_DIMENSIONS
             `numCandidates` of a vector search; query.search.VectorSearchParser; MAX_CANDIDATES
             Stages in a pipeline; command.request.read.AggregateRequest; MAX_STAGES

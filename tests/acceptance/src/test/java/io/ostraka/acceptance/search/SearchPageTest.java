@@ -14,6 +14,7 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -91,9 +92,10 @@ class SearchPageTest {
 
     @Test
     void scoresAreLucenesWhateverTheFieldsAreCalled() {
-        Searches texts = Searches.create(database, "scores", DYNAMIC, """
+        Searches texts =
+                Searches.create(database, "scores", DYNAMIC, String.format(Locale.ROOT, """
                 {title: 'Red wine glass', t: 'Red wine glass'}, {title: 'Line', t: 'Line'}, {title: 'Pink', t: 'Pink'},
-                {title: 'Garden chair', t: 'Garden chair'}, {body: 'shark', cast: '%s'}, {body: 'a long story with one shark in it'}""".formatted("actor ".repeat(30)));
+                {title: 'Garden chair', t: 'Garden chair'}, {body: 'shark', cast: '%s'}, {body: 'a long story with one shark in it'}""", "actor ".repeat(30)));
         for (String path : List.of("t", "title")) {
             texts.scores("{$search: {text: {path: '" + path + "', query: 'wine', fuzzy: {}}}}", 0.498, 0.424, 0.332);
         }
@@ -122,8 +124,8 @@ class SearchPageTest {
     @Test
     void pathsBeyondTheLimitOfDynamicFieldsStillMatch() {
         String wide = IntStream.range(0, 999).mapToObj(i -> "f" + i + ": 1").collect(Collectors.joining(", "));
-        Searches full = Searches.create(database, "wide", DYNAMIC, """
-                {_id: 1, %s}, {_id: 2, a: 'red wine', b: 'white', n: 3}, {_id: 3, a: 'wine red', b: 'red', n: 4, m: 3}""".formatted(wide));
+        Searches full = Searches.create(database, "wide", DYNAMIC, String.format(Locale.ROOT, """
+                {_id: 1, %s}, {_id: 2, a: 'red wine', b: 'white', n: 3}, {_id: 3, a: 'wine red', b: 'red', n: 4, m: 3}""", wide));
         assertThat(full.collection().listSearchIndexes().first())
                 .containsEntry("numDynamicFields", 1000L)
                 .containsEntry("numDocsOverFieldLimit", 2L);
@@ -241,10 +243,12 @@ class SearchPageTest {
                 "{$search: {text: {path: {value: 'name', multi: 'whole'}, query: '" + word + "', fuzzy: {}}}}",
                 "at most 1024 bytes");
         String queryString = "{$search: {queryString: {defaultPath: 'name', query: '%s'}}}";
-        shop.rejects(queryString.formatted(word + "~"), "at most 1024 bytes");
+        shop.rejects(String.format(Locale.ROOT, queryString, word + "~"), "at most 1024 bytes");
         String boost = "^" + "9".repeat(20);
-        shop.rejects(queryString.formatted("(red" + boost + " wine)" + boost + " chair"), "must not multiply");
-        shop.finds(queryString.formatted("red chair^9 note:[x TO z]") + ", {$limit: 1}", 3);
+        shop.rejects(
+                String.format(Locale.ROOT, queryString, "(red" + boost + " wine)" + boost + " chair"),
+                "must not multiply");
+        shop.finds(String.format(Locale.ROOT, queryString, "red chair^9 note:[x TO z]") + ", {$limit: 1}", 3);
     }
 
     @Test
@@ -378,17 +382,20 @@ class SearchPageTest {
                     a: [{$search: {near: {path: 'k', origin: 0, pivot: 1}}}, {$limit: 2}],
                     b: [{$search: {equals: {path: 'k', value: 1, score: {constant: {value: 4}}}}}]}}, %s}}""";
         for (Searches shop : SHOPS) {
-            shop.scores(fusion.formatted("none", "combination: {weights: {a: 2}}"), 2.5, 1.0);
-            shop.scores(fusion.formatted("sigmoid", ""), 0.802, 0.366);
-            shop.scores(fusion.formatted("minMaxScaler", ""), 0.5, 0.0);
+            shop.scores(String.format(Locale.ROOT, fusion, "none", "combination: {weights: {a: 2}}"), 2.5, 1.0);
+            shop.scores(String.format(Locale.ROOT, fusion, "sigmoid", ""), 0.802, 0.366);
+            shop.scores(String.format(Locale.ROOT, fusion, "minMaxScaler", ""), 0.5, 0.0);
             shop.scores(
-                    fusion.formatted(
-                            "none", "combination: {method: 'expression', expression: {$add: ['$$a', '$$b', '$_id']}}"),
+                    String.format(
+                            Locale.ROOT,
+                            fusion,
+                            "none",
+                            "combination: {method: 'expression', expression: {$add: ['$$a', '$$b', '$_id']}}"),
                     7.5,
                     2.0);
         }
         returns(
-                fusion.formatted("none", "scoreDetails: true")
+                String.format(Locale.ROOT, fusion, "none", "scoreDetails: true")
                         + ", {$skip: 1}, {$replaceWith: {$meta: 'scoreDetails'}}, {$unset: 'description'}",
                 """
                 {value: 0.5, normalization: 'none', combination: {method: 'average'}, details: [
