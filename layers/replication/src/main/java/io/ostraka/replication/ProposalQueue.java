@@ -1,6 +1,6 @@
 package io.ostraka.replication;
 
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
@@ -60,7 +60,7 @@ public final class ProposalQueue {
         return queue.size() >= limits.waitingProposals()
                 || (queuedBytes.get() > 0
                         && queuedBytes.get() + next.bytes()
-                                > Math.max(8L * limits.batchBytes(), MemoryPool.HEAP.capacity() / 2));
+                                > Math.max(8L * limits.batchBytes(), HeapShare.QUEUED_PROPOSALS.bytes()));
     }
 
     public void add(Pending pending) {

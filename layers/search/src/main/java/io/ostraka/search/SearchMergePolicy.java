@@ -1,5 +1,6 @@
 package io.ostraka.search;
 
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.query.search.Mappings;
 import java.io.IOException;
 import java.util.Collection;
@@ -28,7 +29,7 @@ final class SearchMergePolicy extends FilterMergePolicy {
     private static final long MAX_SEGMENT_BYTES = 5L << 30;
 
     /** A merge holds its graph in the heap. */
-    private static final long GRAPH_BYTES = Runtime.getRuntime().maxMemory() / 10;
+    private static final long GRAPH_BYTES = HeapShare.SEARCH_GRAPH_MERGE.bytes();
 
     private final long maxDocuments;
     private final BooleanSupplier building;

@@ -1,6 +1,7 @@
 package io.ostraka.storage;
 
 import com.sun.management.UnixOperatingSystemMXBean;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.files.NativeLibrary;
 import java.lang.management.ManagementFactory;
@@ -47,8 +48,7 @@ public final class StorageResources implements AutoCloseable {
         rings = new RecordRing
                 [Integer.highestOneBit(
                         Math.clamp(Math.min(4L * processors, limits.recordCacheBytes() >> 22), 16, 512))];
-        long indexBytes =
-                Math.min(limits.recordCacheBytes() / 24, Runtime.getRuntime().maxMemory() / 32);
+        long indexBytes = Math.min(limits.recordCacheBytes() / 24, HeapShare.RECORD_CACHE_INDEX.bytes());
         Arrays.setAll(rings, _ -> new RecordRing(limits.recordCacheBytes() / rings.length, indexBytes / rings.length));
         // No stalls: a writer that waits for the flush of another engine's buffers would tie members to each other.
         writeBuffers = new WriteBufferManager(limits.writeBufferBytes(), cache, false);

@@ -1,5 +1,6 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.storage.column.Block;
 import io.ostraka.storage.column.RecentBlocks;
 import java.lang.ref.WeakReference;
@@ -13,8 +14,7 @@ import org.rocksdb.Status;
 /** Finds the blocks of a collection or index. They do not overlap, and are stored under their last keys. Not thread-safe. */
 @NullMarked
 final class StoredBlocks implements AutoCloseable {
-    private static final RecentBlocks RECENT =
-            new RecentBlocks(Runtime.getRuntime().maxMemory() / 32);
+    private static final RecentBlocks RECENT = new RecentBlocks(HeapShare.TIME_SERIES_BLOCKS.bytes());
 
     private final StoreSnapshot snapshot;
     private final int ident;

@@ -1,6 +1,7 @@
 package io.ostraka.server.options;
 
 import com.sun.management.OperatingSystemMXBean;
+import io.ostraka.core.memory.HeapShare;
 import java.lang.management.ManagementFactory;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,10 +22,7 @@ public final class CacheSize {
 
     /** Returns the default size for this process. */
     public static long standard() {
-        return standard(
-                physicalBytes(),
-                Long.getLong(MEMORY_PROPERTY, 0) << 20,
-                Runtime.getRuntime().maxMemory());
+        return standard(physicalBytes(), Long.getLong(MEMORY_PROPERTY, 0) << 20, HeapShare.HEAP_BYTES);
     }
 
     /**

@@ -3,6 +3,7 @@ package io.ostraka.server.process;
 import com.sun.management.HotSpotDiagnosticMXBean;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.lang.management.ManagementFactory;
@@ -63,8 +64,8 @@ public final class Watchdog implements Runnable {
     /** A nearly full heap can keep the collector busy for hours without failing a small allocation, so try a large one. */
     private void checkHeap() {
         Runtime runtime = Runtime.getRuntime();
-        long needed = Math.min(runtime.maxMemory() / 16, 128 << 20);
-        boolean full = runtime.maxMemory() - runtime.totalMemory() + runtime.freeMemory() < needed;
+        long needed = Math.min(HeapShare.HEAP_BYTES / 16, 128 << 20);
+        boolean full = HeapShare.HEAP_BYTES - runtime.totalMemory() + runtime.freeMemory() < needed;
         fullHeapChecks = full ? fullHeapChecks + 1 : 0;
         if (fullHeapChecks >= MAX_FULL_HEAP_CHECKS) {
             byte[][] probe = new byte[(int) (needed / PROBE_CHUNK_BYTES)][PROBE_CHUNK_BYTES];

@@ -4,6 +4,7 @@ import com.sun.management.OperatingSystemMXBean;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.time.Clock;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayDeque;
@@ -84,7 +85,7 @@ public final class ResourceHistory {
                         fields -> fields.own().asNumber().intValue())
                 .handle((seconds, _) -> series(clock.nanos() / 1_000_000 - DELAY_MILLIS, seconds * 1_000L / INTERVALS)
                         .append("cores", Runtime.getRuntime().availableProcessors())
-                        .append("heapLimitBytes", Runtime.getRuntime().maxMemory())
+                        .append("heapLimitBytes", HeapShare.HEAP_BYTES)
                         .append("memoryLimitBytes", ProcessMemory.limitMegabytes() << 20)
                         // Members of an embedded cluster share one JVM, and all containers can have the same PID.
                         .append(

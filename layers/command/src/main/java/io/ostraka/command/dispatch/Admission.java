@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.RunPermits;
@@ -26,7 +27,7 @@ public final class Admission {
 
     private record Limits(Semaphore started, RunPermits working) {
         static Limits of(int working) {
-            long fitting = Runtime.getRuntime().maxMemory() / HEAP_BYTES_PER_REQUEST;
+            long fitting = HeapShare.STARTED_REQUESTS.bytes() / HEAP_BYTES_PER_REQUEST;
             return new Limits(
                     new Semaphore(Math.clamp(fitting, working, Integer.MAX_VALUE), true), new RunPermits(working));
         }

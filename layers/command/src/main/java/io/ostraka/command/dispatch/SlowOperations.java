@@ -4,7 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Operation;
 import java.util.Map;
@@ -95,10 +95,10 @@ public final class SlowOperations {
                     .filter(entry -> !entry.getKey().equals(database))
                     .mapToLong(entry -> heapBytes(entry.getValue()))
                     .sum();
-            if (others + heapBytes(settings) > MemoryPool.HEAP.cacheBytes()) {
+            if (others + heapBytes(settings) > HeapShare.PROFILER_FILTERS.bytes()) {
                 throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                         "The profiler settings of all databases would use more than %d bytes. Remove or shorten some filters.",
-                        MemoryPool.HEAP.cacheBytes());
+                        HeapShare.PROFILER_FILTERS.bytes());
             }
             profiled.put(database, settings);
         }

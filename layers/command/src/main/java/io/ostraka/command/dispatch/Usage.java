@@ -1,6 +1,6 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.placement.Namespace;
 import java.util.EnumMap;
 import java.util.Map;
@@ -15,7 +15,7 @@ import org.bson.BsonString;
 /** How much time commands took on each collection, as {@code top} shows. Thread-safe. */
 public final class Usage {
     /** Limits memory use; further collections are not tracked. */
-    private static final long NAMESPACES = Math.min(10_000, MemoryPool.HEAP.cacheBytes() / 4_096);
+    private static final long NAMESPACES = Math.min(10_000, HeapShare.COLLECTION_USAGE.bytes() / 4_096);
 
     /** Drivers keep these waiting for ten seconds, which would dominate the totals. */
     private static final Set<String> AWAITING = Set.of("hello", "isMaster");

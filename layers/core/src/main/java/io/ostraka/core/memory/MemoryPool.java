@@ -23,7 +23,7 @@ public final class MemoryPool {
     private static final Ceiling[] CEILINGS = Ceiling.values();
 
     /** Half of this JVM's heap. All members and routers in the JVM share it, because they share the heap. */
-    public static final MemoryPool HEAP = new MemoryPool(Runtime.getRuntime().maxMemory() / 2);
+    public static final MemoryPool HEAP = new MemoryPool(HeapShare.POOL.bytes());
 
     /** The bytes granted to one account. Guarded by the pool. */
     static final class Grant {
@@ -93,11 +93,6 @@ public final class MemoryPool {
     /** The most that one request can take when it is parsed, and again for its operators. */
     public long maxQueryBytes() {
         return capacity * 3 / 5;
-    }
-
-    /** The size of each cache that requests can fill. Caches evict instead of reserving, and lie outside the pool. */
-    public long cacheBytes() {
-        return capacity / 16;
     }
 
     /** Whether this many more bytes leave two thirds of the pool free. Memory that only saves time stops there. */

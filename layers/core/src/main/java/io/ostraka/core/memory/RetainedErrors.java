@@ -14,7 +14,7 @@ public final class RetainedErrors {
     private static final long MAX_ENCODED_BYTES = 30 << 20;
 
     /** A router decodes a shard's reply. */
-    private static final long MAX_DECODED_BYTES = MemoryPool.HEAP.capacity() / 2;
+    private static final long MAX_DECODED_BYTES = HeapShare.WRITE_ERRORS.bytes();
 
     private long encodedBytes;
     private long decodedBytes;

@@ -1,6 +1,6 @@
 package io.ostraka.core.placement;
 
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import java.util.LinkedHashMap;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -36,7 +36,7 @@ public final class PastPlacements<T> {
 
     private synchronized T add(Key key, T value) {
         bytes += entries.putIfAbsent(key, value) == null ? size(value) : 0;
-        while (entries.size() > 1 && bytes > MemoryPool.HEAP.cacheBytes() / 4) {
+        while (entries.size() > 1 && bytes > HeapShare.PAST_PLACEMENTS.bytes()) {
             bytes -= size(entries.pollFirstEntry().getValue());
         }
         return value;

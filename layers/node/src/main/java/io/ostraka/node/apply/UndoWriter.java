@@ -1,6 +1,7 @@
 package io.ostraka.node.apply;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.Layer;
@@ -16,8 +17,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class UndoWriter {
     /** A small proposal can delete large documents. Beyond this size, the history ends instead of the process. */
-    private static final long MAX_BYTES =
-            Math.max(32 << 20, Runtime.getRuntime().maxMemory() / 8);
+    private static final long MAX_BYTES = Math.max(32 << 20, HeapShare.UNDO_RECORDS.bytes());
 
     /** This much is written without measuring the free disk space. */
     private static final long MIN_BYTES = 4 << 10;

@@ -2,14 +2,14 @@ package io.ostraka.node.catalog;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.ParsedSize;
 import org.jspecify.annotations.NullMarked;
 
 /** Limits the views, validators and index definitions of a catalog, which stay in memory and are loaded at every start. */
 @NullMarked
 public final class DefinitionLimit {
-    private static final long MAX_BYTES = MemoryPool.HEAP.capacity() / 2;
+    private static final long MAX_BYTES = HeapShare.DEFINITIONS.bytes();
 
     /** Ordinary options and indexes are always accepted. */
     private static final long EXEMPT_BYTES = 32 << 10;

@@ -6,7 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 
 import io.ostraka.command.dispatch.ProfileStore;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
@@ -31,7 +31,7 @@ public final class Profiles implements ProfileStore {
     private static final long BYTES_MAX = 64 << 20;
 
     /** The limit for the entries of all databases together. */
-    private static final long TOTAL_BYTES_MAX = 4 * MemoryPool.HEAP.cacheBytes();
+    private static final long TOTAL_BYTES_MAX = HeapShare.PROFILER_ENTRIES.bytes();
 
     /** A command can name any database, so only this many get a profile implicitly. */
     private static final int DATABASES_MAX = 10_000;

@@ -1,6 +1,7 @@
 package io.ostraka.node.member;
 
 import io.ostraka.command.admin.Parameters.Parameter;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.query.run.QueryLimits;
@@ -15,11 +16,7 @@ public final class MemberParameters {
 
     /** A migration keeps about one core busy on each side. */
     private static final int DEFAULT_MIGRATIONS = Math.clamp(
-            Math.min(
-                    Runtime.getRuntime().availableProcessors() / 2,
-                    Runtime.getRuntime().maxMemory() / (256 << 20)),
-            1,
-            4);
+            Math.min(Runtime.getRuntime().availableProcessors() / 2, HeapShare.MIGRATIONS.bytes() / (256 << 20)), 1, 4);
 
     private final TtlSchedule expiry = new TtlSchedule(TtlSchedule.DEFAULT_INTERVAL);
     private volatile QueryLimits limits = QueryLimits.DEFAULT;

@@ -1,7 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.ParsedSize;
 import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
@@ -14,7 +14,7 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class CompiledDefinitions<T> {
-    private static final long MAX_BYTES = 4 * MemoryPool.HEAP.cacheBytes();
+    private static final long MAX_BYTES = HeapShare.COMPILED_DEFINITIONS.bytes();
 
     private final Map<Integer, T> byIdent = new ConcurrentHashMap<>();
     private long bytes;

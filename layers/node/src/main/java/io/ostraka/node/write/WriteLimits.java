@@ -1,6 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.query.index.IndexKeys;
 
 /** Bounds of one proposal of a command that writes many documents. */
@@ -22,8 +23,7 @@ public final class WriteLimits {
     static final long MIN_TRANSACTION_BYTES = 48L << 20;
 
     /** A transaction is one proposal, which replication and the applier copy several times. */
-    static final long TRANSACTION_BYTES =
-            Math.clamp(Runtime.getRuntime().maxMemory() / 12, MIN_TRANSACTION_BYTES, 320L << 20);
+    static final long TRANSACTION_BYTES = Math.clamp(HeapShare.TRANSACTION.bytes(), MIN_TRANSACTION_BYTES, 320L << 20);
 
     /** The encoded size of any other write. */
     static final int WRITE_BYTES = 64 << 20;
@@ -39,8 +39,7 @@ public final class WriteLimits {
     private static final int LARGE_DOCUMENT_BYTES = 32 << 10;
 
     /** The index entries of a write that cannot be split. It exceeds what {@link #WRITE_BYTES} lets a write add. */
-    private static final long MAX_KEY_BYTES =
-            Math.max(2L * WRITE_BYTES, Runtime.getRuntime().maxMemory() / 4);
+    private static final long MAX_KEY_BYTES = Math.max(2L * WRITE_BYTES, HeapShare.WRITE_INDEX_KEYS.bytes());
 
     private WriteLimits() {}
 

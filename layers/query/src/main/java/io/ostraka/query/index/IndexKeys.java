@@ -11,8 +11,8 @@ import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.MemoryAccount;
-import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.collation.Collation;
@@ -42,7 +42,7 @@ public final class IndexKeys {
     public record Keys(Collection<KeyString> keys, long multikey) {}
 
     /** A compound multikey index repeats its other fields for every array element, so keys can far outgrow their document. */
-    private static final long MAX_KEY_BYTES = Math.max(64 << 20, MemoryPool.HEAP.capacity() / MemoryAccount.COPIES);
+    private static final long MAX_KEY_BYTES = Math.max(64 << 20, HeapShare.DOCUMENT_INDEX_KEYS.bytes());
 
     private static final long UNCHARGED_BYTES = 1 << 20;
 

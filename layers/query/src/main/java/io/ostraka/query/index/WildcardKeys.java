@@ -5,7 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.memory.ExpansionMeter;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.collation.Collation;
@@ -28,7 +28,7 @@ record WildcardKeys(WildcardFields fields, Collation collation, boolean always) 
     /** Every value repeats the names above it. Paths up to this length are not counted. */
     private static final int ORDINARY_PATH_LENGTH = 128;
 
-    private static final long MAX_PATH_BYTES = Math.max(64 << 20, MemoryPool.HEAP.capacity() / 4);
+    private static final long MAX_PATH_BYTES = Math.max(64 << 20, HeapShare.WILDCARD_PATHS.bytes());
 
     private static final long PART_HEAP_BYTES = 80;
 

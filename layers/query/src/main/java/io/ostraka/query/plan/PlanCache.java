@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.MemoryAccount;
-import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.value.ValueSize;
@@ -29,7 +29,7 @@ public final class PlanCache {
     /** Plans kept in all; those used longest ago go first. */
     private static final int ENTRIES_MAX = 5_000;
 
-    private static final long BYTES_MAX = MemoryPool.HEAP.cacheBytes();
+    private static final long BYTES_MAX = HeapShare.PLAN_CACHE.bytes();
 
     /** The size of the largest plan that is cached. */
     public static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
@@ -158,8 +158,9 @@ public final class PlanCache {
         long size = heapBytes(filter.query)
                 + new ValueSize("planCacheSetFilter").add(filter.indexes).heapBytes();
         filterBytes.keySet().retainAll(filters.keySet());
-        if (size + filterBytes.values().stream().mapToLong(Long::longValue).sum() > BYTES_MAX) {
-            throw EXCEEDED_MEMORY_LIMIT.because("Index filters would use more than %d bytes; clear some", BYTES_MAX);
+        if (size + filterBytes.values().stream().mapToLong(Long::longValue).sum() > HeapShare.INDEX_FILTERS.bytes()) {
+            throw EXCEEDED_MEMORY_LIMIT.because(
+                    "Index filters would use more than %d bytes; clear some", HeapShare.INDEX_FILTERS.bytes());
         }
         Key key = new Key(collection, QueryShape.plain(filter.query));
         filterBytes.put(key, size);

@@ -1,8 +1,8 @@
 package io.ostraka.query.plan;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.MemoryAccount;
-import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
@@ -22,7 +22,7 @@ public final class PlanMemory {
     private static final long INTERVAL_BYTES = 32;
     private static final long EXEMPT_BYTES = 16 << 10;
     private static final long MERGE_BYTES_MAX = 8 << 20;
-    private static final long CANDIDATE_BYTES_MAX = MemoryPool.HEAP.cacheBytes();
+    private static final long CANDIDATE_BYTES_MAX = HeapShare.PLAN_CANDIDATES.bytes();
     private static final int FEW_SCANS = 3;
 
     private long bytes;

@@ -1,6 +1,6 @@
 package io.ostraka.query.regex;
 
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import org.jspecify.annotations.NullMarked;
@@ -22,7 +22,7 @@ final class LargePrograms {
     synchronized void add(Program program) {
         programs.add(program);
         bytes += program.heapBytes();
-        while (bytes > MemoryPool.HEAP.cacheBytes()) {
+        while (bytes > HeapShare.REGULAR_EXPRESSIONS.bytes()) {
             bytes -= programs.remove().heapBytes();
         }
     }

@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Volume;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,8 +23,8 @@ final class LogRetention {
     /** A follower that replies but stores nothing for this long is stalled, as on a full disk or under fsyncLock. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(90);
 
-    /** Ratis keeps about 100 bytes of heap per log entry; this limits them to a tenth of the heap. */
-    private static final long MAX_ENTRIES = Runtime.getRuntime().maxMemory() / 1_000;
+    /** Ratis keeps about 100 bytes of heap per log entry. */
+    private static final long MAX_ENTRIES = HeapShare.RAFT_LOG_INDEX.bytes() / 100;
 
     /** Lets a member catch up after a restart. Its disk is probably as full as this one, with no room for a checkpoint. */
     private static final long LOW_DISK_SEGMENTS = 2;

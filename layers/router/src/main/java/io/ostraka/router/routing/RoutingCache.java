@@ -7,7 +7,7 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.Chunk;
@@ -42,7 +42,7 @@ import org.bson.BsonTimestamp;
  */
 public final class RoutingCache {
     /** Collections remembered; past it all are forgotten and asked for again. */
-    private static final long MAX_ENTRIES = Math.min(50_000, MemoryPool.HEAP.cacheBytes() / 1_024);
+    private static final long MAX_ENTRIES = Math.min(50_000, HeapShare.ROUTING_TABLES.bytes() / 1_024);
 
     /** Limits the delay of a shard key error while the config servers are down. */
     private static final long KEY_CHECK_TIMEOUT_MILLIS = 1_000;

@@ -5,7 +5,7 @@ import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -26,7 +26,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class RoutedTransactions {
     /** An entry takes about 1 KB. */
-    private static final long MAX_SESSIONS = Math.min(50_000, MemoryPool.HEAP.cacheBytes() / 1_024);
+    private static final long MAX_SESSIONS = Math.min(50_000, HeapShare.ROUTED_TRANSACTIONS.bytes() / 1_024);
 
     private final Map<RawDocument, RoutedTransaction> bySession = new LinkedHashMap<>(16, 0.75f, true);
     /** Reusing internal sessions keeps their number at the peak concurrency. */

@@ -2,7 +2,7 @@ package io.ostraka.wire.server;
 
 import io.ostraka.core.file.FileDescriptors;
 import io.ostraka.core.file.FileDescriptors.ConnectionKind;
-import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.HeapShare;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -30,7 +30,7 @@ final class ConnectionSlots {
     private record Candidate(ServerConnection connection, long silentNanos) {}
 
     /** Allows an unauthenticated connection 32 KB of half the heap, for its buffers, stack and handshake. */
-    private static final long MAX_UNAUTHENTICATED = MemoryPool.HEAP.capacity() / (32 << 10);
+    private static final long MAX_UNAUTHENTICATED = HeapShare.UNAUTHENTICATED_CONNECTIONS.bytes() / (32 << 10);
 
     /** Lets the servers of one process reach each other while clients hold most of its file descriptors. */
     private static final int MIN_SLOTS = 8;

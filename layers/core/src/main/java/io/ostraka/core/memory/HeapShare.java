@@ -1,0 +1,82 @@
+package io.ostraka.core.memory;
+
+import io.ostraka.core.Allowed;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Every limit that grows with the Java heap, as a fraction of it. A user of a share may add a minimum or a maximum in bytes. The
+ * shares are upper limits and reserve nothing.
+ */
+@NullMarked
+@Allowed("the one place that reads the size of the heap")
+public enum HeapShare {
+    /** The {@link MemoryPool}, which holds requests, cursors and transactions. */
+    POOL(Kind.POOL, 2),
+
+    PLAN_CACHE(Kind.CACHE, 32),
+    REGULAR_EXPRESSIONS(Kind.CACHE, 32),
+    COMPILED_DEFINITIONS(Kind.CACHE, 8),
+    PROFILER_ENTRIES(Kind.CACHE, 8),
+    COLLECTION_USAGE(Kind.CACHE, 32),
+    ROUTING_TABLES(Kind.CACHE, 32),
+    PAST_PLACEMENTS(Kind.CACHE, 128),
+    ROUTED_TRANSACTIONS(Kind.CACHE, 32),
+    RECORD_CACHE_INDEX(Kind.CACHE, 32),
+    TIME_SERIES_BLOCKS(Kind.CACHE, 32),
+
+    /** Views, validators and index definitions. */
+    DEFINITIONS(Kind.PEAK, 4),
+    INDEX_FILTERS(Kind.PEAK, 32),
+    PROFILER_FILTERS(Kind.PEAK, 32),
+    QUEUED_PROPOSALS(Kind.PEAK, 4),
+    RAFT_LOG_INDEX(Kind.PEAK, 10),
+    UNAUTHENTICATED_CONNECTIONS(Kind.PEAK, 2),
+
+    PLAN_CANDIDATES(Kind.OPERATION, 32),
+    DOCUMENT_INDEX_KEYS(Kind.OPERATION, 8),
+    WILDCARD_PATHS(Kind.OPERATION, 8),
+    WRITE_INDEX_KEYS(Kind.OPERATION, 4),
+    WRITE_ERRORS(Kind.OPERATION, 4),
+    TRANSACTION(Kind.OPERATION, 12),
+    UNDO_RECORDS(Kind.OPERATION, 8),
+    INDEX_BUILD_SORT(Kind.OPERATION, 128),
+    /** Takes the place of {@link #INDEX_BUILD_SORT} in a small heap. */
+    SMALL_INDEX_BUILD_SORT(Kind.OPERATION, 32),
+    SEARCH_GRAPH_MERGE(Kind.OPERATION, 10),
+
+    STARTED_REQUESTS(Kind.CONCURRENCY, 1),
+    SCAN_THREADS(Kind.CONCURRENCY, 1),
+    MIGRATIONS(Kind.CONCURRENCY, 1);
+
+    /** When a share is used, which decides whether it adds to the others. */
+    public enum Kind {
+        POOL,
+        /** Fills in ordinary use, and then evicts. The caches and the pool fit in the heap together. */
+        CACHE,
+        /** Fills only in an unusual state, and then rejects or delays work. */
+        PEAK,
+        /** Limits one operation. */
+        OPERATION,
+        /** Is divided by the needs of one task, which gives the number of tasks that may run. */
+        CONCURRENCY
+    }
+
+    /** The largest size of this JVM's heap. */
+    public static final long HEAP_BYTES = Runtime.getRuntime().maxMemory();
+
+    private final Kind kind;
+    private final int divisor;
+
+    HeapShare(Kind kind, int divisor) {
+        this.kind = kind;
+        this.divisor = divisor;
+    }
+
+    public Kind kind() {
+        return kind;
+    }
+
+    public long bytes() {
+        return HEAP_BYTES / divisor;
+    }
+}
