@@ -217,13 +217,12 @@ public final class Batch implements AutoCloseable {
     }
 
     /** A memtable inserts neighbors faster. A range deletion makes the order significant. */
-    ForkedTask startSorting(Family family) {
+    List<Write> sortedWrites(Family family) {
         List<Write> own = writes(family);
-        return new ForkedTask(own.size(), () -> {
-            if (!deletesRanges && own.size() > 1) {
-                Collections.copy(own, sorted(own));
-            }
-        });
+        if (!deletesRanges && own.size() > 1) {
+            Collections.copy(own, sorted(own));
+        }
+        return own;
     }
 
     /** Sorts each index separately, which takes one pass where its keys ascend. Writes of one key keep their order. */

@@ -27,15 +27,11 @@ final class BatchEncoder {
 
         WriteBatch encoded = new WriteBatch(Math.toIntExact(batch.sizeBytes()));
         try {
-            try (ForkedTask _ = batch.startSorting(Family.UNDO)) {
-                try (ForkedTask _ = batch.startSorting(Family.INDEX)) {
-                    for (Family family : UNSORTED) {
-                        add(encoded, handles.apply(family), batch.writes(family));
-                    }
-                }
-                add(encoded, handles.apply(Family.INDEX), batch.writes(Family.INDEX));
+            for (Family family : UNSORTED) {
+                add(encoded, handles.apply(family), batch.writes(family));
             }
-            add(encoded, handles.apply(Family.UNDO), batch.writes(Family.UNDO));
+            add(encoded, handles.apply(Family.INDEX), batch.sortedWrites(Family.INDEX));
+            add(encoded, handles.apply(Family.UNDO), batch.sortedWrites(Family.UNDO));
             return encoded;
         } catch (RocksDBException | RuntimeException | Error e) {
             encoded.close();

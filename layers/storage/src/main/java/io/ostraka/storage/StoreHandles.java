@@ -57,12 +57,10 @@ record StoreHandles(
         }
         boolean written = false;
         long sequence = database.getLatestSequenceNumber() + 1;
-        // No snapshot sees the cached records until the write has advanced the sequence number.
-        try (ForkedTask caching = new ForkedTask(
-                        batch.writes(Family.RECORDS).size(), () -> cache.beforeWrite(batch, sequence, sealed));
-                WriteBatch encoded = encoder.encode(batch, this::handle)) {
+        try (WriteBatch encoded = encoder.encode(batch, this::handle)) {
+            // No snapshot sees the cached records until the write has advanced the sequence number.
+            cache.beforeWrite(batch, sequence, sealed);
             awaitDurable.run();
-            caching.join();
             emptyRanges.forEach((family, ranges) -> ranges.beforeWrite(batch.writes(family), sequence));
             database.write(how, encoded);
             written = true;
