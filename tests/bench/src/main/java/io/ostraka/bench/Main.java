@@ -32,7 +32,7 @@ import java.util.Arrays;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
-                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas or shards
+                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
             ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
@@ -41,6 +41,7 @@ public final class Main {
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
+                   ostraka bench size DIR tenants [NAME=VALUE ...]    uncached reads by shard key, after a load
                    ostraka bench undo CASE [NAME=VALUE ...]   ostraka undo: tenant, whole, or the cost of history
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
                    ostraka bench search DIR [OPTION ...]  vector search beside pgvector; DIR keeps the downloads

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** One side of a comparison. Both sides acknowledge writes after a majority has synced them to disk. */
 @NullMarked
-record Deployment(ProcessCluster processes, MongoClient client, boolean sharded) {
+record Deployment(ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder) {
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "1"};
 
@@ -22,10 +22,16 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
         MongoClient client = switch (shape) {
             case "member" -> processes.startUnsharded(1, cache);
             case "replicas" -> processes.startUnsharded(3, cache);
-            case "shards" -> processes.start(3, 1, cache);
-            default -> throw new IllegalArgumentException("The shape must be member, replicas or shards, not " + shape);
+            case "shards", "insertion" -> processes.start(3, 1, cache);
+            default ->
+                throw new IllegalArgumentException(
+                        "The shape must be member, replicas, shards or insertion, not " + shape);
         };
-        Deployment deployment = new Deployment(processes, client, shape.equals("shards"));
+        Deployment deployment = new Deployment(
+                processes,
+                client,
+                shape.equals("shards") || shape.equals("insertion"),
+                shape.equals("insertion") && !processes.runsMongodb());
         deployment.reset();
         long ready = System.nanoTime();
 
@@ -72,7 +78,8 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded)
 
     void shardOrders(String name, String shardKey) {
         if (sharded) {
-            admin("{shardCollection: 'bench." + name + "', key: {" + shardKey + ": 'hashed'}}");
+            admin("{shardCollection: 'bench." + name + "', key: {" + shardKey + ": 'hashed'}"
+                    + (insertionOrder ? ", layout: 'insertion'}" : "}"));
         }
     }
 

@@ -23,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Events {
     static final int BATCH = 1_000;
+    static final int TENANTS = 20_000;
 
     private Events() {}
 
@@ -31,7 +32,7 @@ final class Events {
                 .putInt((int) (1_700_000_000 + number / 100))
                 .putLong(number);
         return new BsonDocument("_id", new BsonObjectId(new ObjectId(id.array())))
-                .append("tenant", new BsonInt32(new SplittableRandom(number).nextInt(20_000)));
+                .append("tenant", new BsonInt32(new SplittableRandom(number).nextInt(TENANTS)));
     }
 
     static BsonDocument event(long number) {

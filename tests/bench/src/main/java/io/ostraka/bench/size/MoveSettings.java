@@ -7,13 +7,14 @@ import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The arguments of the cases that move data.
+ * The arguments of the cases on a sharded cluster.
  *
  * @param systems MongoDB, or Ostraka with a record layout
  * @param chunkMegabytes by default 128 for 3 GB, and less in proportion
  * @param seconds the time after which balancing is stopped, and the longest wait for the cleanup
  * @param warmUp the seconds in which Ostraka's JVMs rehearse migrations and queries
  * @param cleanupDelay the seconds that orphans stay; the servers' default of 900 also outlasts a move of a few gigabytes
+ * @param cacheMegabytes by default a sixth of the data, but at least MongoDB's minimum
  * @param keys the shard keys of {@code add}
  * @param methods how {@code grow} moves the data
  * @param fastLoad whether MongoDB loads with a large cache, which makes its load time incomparable
@@ -25,6 +26,7 @@ record MoveSettings(
         List<String> systems,
         int megabytes,
         int chunkMegabytes,
+        int cacheMegabytes,
         int members,
         int seconds,
         int warmUp,
@@ -34,7 +36,7 @@ record MoveSettings(
         boolean fastLoad,
         List<String> parameters) {
     static final String USAGE =
-            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 members=1 seconds=600 warmUp=40 cleanupDelay=150 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
+            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 cacheMegabytes=512 members=1 seconds=600 warmUp=40 cleanupDelay=150 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
 
     static MoveSettings parse(Path mongodb, List<String> options) {
         Map<String, String> given = new HashMap<>();
@@ -45,6 +47,7 @@ record MoveSettings(
                 choices(given, "systems", "shardKey", "insertion", "mongodb"),
                 megabytes,
                 number(given, "chunkMegabytes", Math.clamp(megabytes * 128L / 3_000, 1, 128)),
+                number(given, "cacheMegabytes", Math.max(264, megabytes * 512 / 3_000)),
                 number(given, "members", 1),
                 number(given, "seconds", 600),
                 number(given, "warmUp", 40),
@@ -78,10 +81,5 @@ record MoveSettings(
         if (!valid) {
             throw new IllegalArgumentException("Invalid option " + name + ". The options and their defaults: " + USAGE);
         }
-    }
-
-    /** A sixth of the data, but at least MongoDB's minimum. */
-    int cacheMegabytes() {
-        return Math.max(264, megabytes * 512 / 3_000);
     }
 }

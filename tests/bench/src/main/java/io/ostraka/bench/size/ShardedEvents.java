@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -34,6 +35,7 @@ final class ShardedEvents {
     private final ShardedCluster cluster;
     private final MongoCollection<BsonDocument> events;
     private final long count;
+    private final int[] tenantSizes = new int[Events.TENANTS];
 
     ShardedEvents(ShardedCluster cluster, boolean hashed) {
         this(
@@ -49,6 +51,10 @@ final class ShardedEvents {
         this.keyAndLayout = keyAndLayout;
         events = cluster.router.collection(name);
         count = (long) megabytes * Events.BATCH;
+        for (long number = 0; number < count; number++) {
+            tenantSizes[
+                    withTenant(number, Events.key(number)).getInt32("tenant").getValue()]++;
+        }
     }
 
     private void create() {
@@ -98,14 +104,26 @@ final class ShardedEvents {
         return number % LARGE_TENANT_INTERVAL == 0 ? event.append("tenant", new BsonInt32(LARGE_TENANT)) : event;
     }
 
+    /** Inserts the events and waits for the work that follows. */
     void load() throws IOException {
+        ShardedCluster.Usage before = cluster.usage();
+        insertAll();
+        cluster.onMembers("{fsync: 1}");
+        cluster.awaitIdle();
+        ShardedCluster.Usage after = cluster.usage();
+        SizeBench.print(
+                "    Until idle, %.1f CPU seconds and %.1f GB written per GB",
+                (after.cpuMillis() - before.cpuMillis()) / 1e3,
+                (double) (after.writtenBytes() - before.writtenBytes()) / count / EVENT_BYTES);
+    }
+
+    void insertAll() {
         cluster.router.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
         create();
         boolean largeCache = cluster.isMongodb() && cluster.settings.fastLoad();
         if (largeCache) {
             resizeCache(4_096);
         }
-        ShardedCluster.Usage before = cluster.usage();
         long start = System.nanoTime();
         AtomicLong next = new AtomicLong();
         Clients.inParallel(4, _ -> {
@@ -113,19 +131,11 @@ final class ShardedEvents {
                 insertBatch(first);
             }
         });
-        double seconds = SizeBench.secondsSince(start);
-        cluster.onMembers("{fsync: 1}");
+        SizeBench.print("  Load%s: %.1f s", largeCache ? " with a 4 GB cache" : "", SizeBench.secondsSince(start));
         if (largeCache) {
+            cluster.onMembers("{fsync: 1}");
             resizeCache(cluster.settings.cacheMegabytes());
         }
-        cluster.awaitIdle();
-        ShardedCluster.Usage after = cluster.usage();
-        SizeBench.print(
-                "  Load%s: %.1f s; until idle, %.1f CPU seconds and %.1f GB written per GB",
-                largeCache ? " with a 4 GB cache" : "",
-                seconds,
-                (after.cpuMillis() - before.cpuMillis()) / 1e3,
-                (double) (after.writtenBytes() - before.writtenBytes()) / count / EVENT_BYTES);
     }
 
     private void resizeCache(int megabytes) {
@@ -149,6 +159,20 @@ final class ShardedEvents {
 
     void find(SplittableRandom random) {
         Check.that(events.find(anyKey(random)).first() != null, "every event is found");
+    }
+
+    void findLatest(SplittableRandom random) {
+        List<BsonDocument> latest = events.find(Filters.eq("tenant", random.nextInt(Events.TENANTS)))
+                .sort(Indexes.descending("_id"))
+                .limit(50)
+                .into(new ArrayList<>());
+        Check.that(!latest.isEmpty(), "every tenant has events");
+    }
+
+    void countTenants(int first, int tenants) {
+        long found =
+                events.countDocuments(Filters.and(Filters.gte("tenant", first), Filters.lt("tenant", first + tenants)));
+        Check.that(found == Arrays.stream(tenantSizes, first, first + tenants).sum(), "the count is exact");
     }
 
     /** One operation in five is an update. */
