@@ -145,6 +145,16 @@ public final class StoreSnapshot implements AutoCloseable {
         }
     }
 
+    /** Returns the same data as the view of a given time. It lives as long as this snapshot, and closing it does nothing. */
+    public StoreSnapshot asView() {
+        return new StoreSnapshot(base, layers);
+    }
+
+    /** Whether this is the view of a transaction or of a given time, which has layers or may have them at its next read. */
+    public boolean isView() {
+        return base != this;
+    }
+
     /** Whether a collection may differ from the stored one, so that caches do not apply. */
     public boolean isLayered(int ident) {
         return !layers.isEmpty() && layers.stream().anyMatch(layer -> layer.covers(Family.RECORDS, Keys.ofInt(ident)));

@@ -16,13 +16,18 @@
  * <p><b>Bytes.</b> All numbers in keys are big-endian, so that they sort. First version that wrote them: 1.
  *
  * <table>
- * <caption>Column families of format 1</caption>
+ * <caption>Column families</caption>
  * <tr><th>family</th><th>key</th><th>value</th></tr>
  * <tr><td>meta</td><td>chosen by the module node</td><td>chosen by the module node</td></tr>
  * <tr><td>records</td><td>ident (4) + RecordId</td><td>the document's BSON</td></tr>
  * <tr><td>index</td><td>ident (4) + KeyString of the fields, padded if {@link IndexStore#PADDED} + RecordId</td><td>type bits</td></tr>
  * <tr><td>oplog</td><td>cluster time (8) + row number (4)</td><td>chosen by the module node</td></tr>
+ * <tr><td>undo</td><td colspan="2">earlier values; see {@code storage.undo.UndoRecords}</td></tr>
  * </table>
+ *
+ * <p>A collection in key order also has <em>locators</em> in the index family: ident (4) + record number (8), with the order key
+ * as value. A sealed time series keeps blocks of records and entries instead; see {@code storage.column}. {@link TableIngestion}
+ * adds whole table files of records.
  *
  * <p>The stamp is the file {@code ostraka.stamp}: lines {@code name=value} in UTF-8, with {@code format} first.
  */

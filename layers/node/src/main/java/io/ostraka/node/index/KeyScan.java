@@ -10,13 +10,13 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
+import io.ostraka.node.layout.DocumentScan;
+import io.ostraka.node.layout.StoredCollection;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.Indexer;
 import io.ostraka.node.write.WriteLimits;
-import io.ostraka.storage.RecordScan;
-import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.StorageFailure;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
@@ -29,9 +29,12 @@ import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Computes the index entries of a collection, in record order. Several threads read consecutive slices, each from a new
- * snapshot and without locks. In key order, a slice's end is not known in advance, so one thread reads ahead.
+ * Computes the index entries of a collection. Several threads read consecutive slices of record numbers, each from a new snapshot
+ * and without locks. Where the stored order is faster, a slice's end is not known in advance, so one thread reads ahead.
  * Not thread-safe.
+ *
+ * <p>A position without an order key stands for the records up to its number. It sorts before all order keys, so a scan in key order
+ * that resumes from one starts again.
  */
 @NullMarked
 final class KeyScan implements AutoCloseable {
@@ -75,6 +78,7 @@ final class KeyScan implements AutoCloseable {
     private final Deque<Task> tasks = new ArrayDeque<>();
     private final Executor executor;
     private final int parallelism;
+    private final boolean byNumber;
     private long assigned;
 
     /** Shrinks when a slice stops early, because the other threads then wait for its remainder. */
@@ -101,10 +105,13 @@ final class KeyScan implements AutoCloseable {
         assigned = after.number();
         int threads = BulkLimits.threads(documents);
         executor = threads > 1 ? Async.executor("index scan") : Runnable::run;
-        boolean ordered =
-                IndexWriter.target(snapshots.catalog(), namespace).order().isPresent();
-        parallelism = ordered ? 1 : threads;
-        if (ordered) {
+        try (Snapshot snapshot = snapshots.open()) {
+            byNumber = !after.hasOrderKey()
+                    && snapshot.stored(IndexWriter.target(snapshot.catalog(), namespace))
+                            .prefersNumberOrder();
+        }
+        parallelism = byNumber ? threads : 1;
+        if (!byNumber) {
             tasks.add(start(after, Long.MAX_VALUE));
         }
     }
@@ -170,23 +177,23 @@ final class KeyScan implements AutoCloseable {
             long bytes = 0;
             RecordId upTo = after;
             int documents = 0;
-            try (RecordScan records =
-                    new RecordScan(snapshot.store(), new RecordStore(collection.ident()), after).withoutCaching()) {
+            StoredCollection stored = snapshot.stored(collection);
+            try (DocumentScan records = byNumber ? stored.scanSlice(after.number()) : stored.scanSlice(after)) {
                 while (upTo.number() < to
                         && documents < SLICE_RECORDS
                         && bytes < WriteLimits.PROPOSAL_BYTES
                         && !closed) {
-                    byte[] document = records.next();
+                    RawDocument document = records.next();
                     if (document == null) {
                         return new Slice(entries, documents, upTo, true);
                     }
-                    upTo = records.id();
+                    RecordId id = records.id();
+                    upTo = byNumber ? RecordId.position(id.number()) : id;
                     if (upTo.number() > to) {
                         return new Slice(entries, documents, RecordId.position(upTo.number() - 1), false);
                     }
-                    RawDocument parsed = RawDocument.of(document);
                     for (int i = 0; i < indexes.size(); i++) {
-                        bytes += entries.get(i).add(indexer.keys(collection, indexes.get(i), parsed), upTo);
+                        bytes += entries.get(i).add(indexer.keys(collection, indexes.get(i), document), id);
                     }
                     documents++;
                 }

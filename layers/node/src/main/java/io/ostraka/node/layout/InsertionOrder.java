@@ -29,6 +29,11 @@ record InsertionOrder() implements Layout {
     }
 
     @Override
+    public boolean prefersNumberOrder(StoredCollection collection) {
+        return true;
+    }
+
+    @Override
     public int sortedFields(ShardKey key) {
         return 0;
     }

@@ -9,13 +9,17 @@ import io.ostraka.node.apply.MetaRows;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.Keys;
+import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StoreSnapshot;
+import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.jspecify.annotations.NullMarked;
 
 /** One collection in one snapshot, including its orphans. It is valid while the snapshot is open. Thread-safe. */
@@ -59,6 +63,36 @@ public final class StoredCollection {
     /** Scans all records in their stored order. */
     public RecordCursor scan() {
         return scan(RecordSpan.all(collection));
+    }
+
+    /** Scans all documents in the order that is fastest. That depends on the layout and the size, but not on the caches' contents. */
+    public DocumentScan scanInAnyOrder() {
+        return layout().scanInAnyOrder(this);
+    }
+
+    /** Scans the records after an ID, which need not exist, in their stored order. */
+    public DocumentScan scanAfter(RecordId after) {
+        return DocumentScan.of(new RecordScan(snapshot, records, after));
+    }
+
+    /** Whether the order of the record numbers is the fastest. Unlike order keys, numbers divide easily among threads. */
+    public boolean prefersNumberOrder() {
+        return layout().prefersNumberOrder(this);
+    }
+
+    /** Scans the records after a number in the order of their numbers, as one slice of a pass that will not be repeated. */
+    public DocumentScan scanSlice(long after) {
+        return layout().scanSlice(this, after);
+    }
+
+    /** Scans the records after an ID in their stored order, as one slice of a pass that will not be repeated. */
+    public DocumentScan scanSlice(RecordId after) {
+        return DocumentScan.of(new RecordScan(snapshot, records, after).withoutCaching());
+    }
+
+    /** Counts the records in a range of order keys, but only if that costs less than reading them. */
+    public OptionalLong countIfCheap(IndexKeyRange range, Runnable checkAlive) {
+        return layout().countIfCheap(this, range, checkAlive);
     }
 
     public RecordCursor scan(RecordSpan span) {
@@ -113,6 +147,10 @@ public final class StoredCollection {
 
     Totals totals() {
         return MetaRows.totals(snapshot, collection.ident());
+    }
+
+    List<IndexEntry> indexes() {
+        return collection.indexes();
     }
 
     Layout layout() {

@@ -8,11 +8,12 @@ import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.catalog.RecordOrder;
 import io.ostraka.node.heat.KeySampler;
+import io.ostraka.node.layout.DocumentScan;
+import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.PlannedIndex;
-import io.ostraka.storage.RecordScan;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.SeriesCursor;
@@ -20,7 +21,9 @@ import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Predicate;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
 
@@ -82,6 +85,17 @@ public final class CollectionSource implements TailedSource {
                 : byRecord(backwards);
     }
 
+    @Override
+    public Walk<Stored> matching(Predicate<RawDocument> test) {
+        if (collection.isClustered()) {
+            return Source.matching(records(false), test);
+        }
+        if (counted) {
+            snapshot.scanned(collection, false);
+        }
+        return walk(snapshot.stored(collection).scanInAnyOrder(), test);
+    }
+
     /** The records in the order of their {@code _id}s. */
     private Walk<Stored> byId(boolean backwards) {
         Walk<Entry> entries = entries(collection.idIndex().definition(), EVERY_KEY, backwards);
@@ -138,13 +152,19 @@ public final class CollectionSource implements TailedSource {
     @Override
     public Walk<Stored> recordsAfter(Optional<RecordId> last) {
 
-        RecordScan scan =
-                new RecordScan(snapshot.store(), new RecordStore(collection.ident()), last.orElse(RecordId.START));
+        return walk(snapshot.stored(collection).scanAfter(last.orElse(RecordId.START)), _ -> true);
+    }
+
+    private Walk<Stored> walk(DocumentScan scan, Predicate<RawDocument> test) {
         return new Walk<>() {
             @Override
             public Stored next() {
-                byte[] document = scan.next();
-                return document == null ? null : new Stored(scan.id(), sampler.examined(RawDocument.of(document)));
+                for (RawDocument document = scan.next(); document != null; document = scan.next()) {
+                    if (test.test(sampler.examined(document))) {
+                        return new Stored(scan.id(), document);
+                    }
+                }
+                return null;
             }
 
             @Override
@@ -171,6 +191,17 @@ public final class CollectionSource implements TailedSource {
             implicitScan = Optional.of(scan);
         }
         return scan;
+    }
+
+    @Override
+    public OptionalLong count(IndexDefinition definition, IndexKeyRange range, Runnable checkAlive) {
+        IndexEntry index = collection.index(definition.name()).orElseThrow();
+        OptionalLong count =
+                index.isImplicit() ? snapshot.stored(collection).countIfCheap(range, checkAlive) : OptionalLong.empty();
+        if (count.isPresent() && counted && used.add(index.ident())) {
+            snapshot.used(index);
+        }
+        return count;
     }
 
     @Override

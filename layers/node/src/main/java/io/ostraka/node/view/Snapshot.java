@@ -68,8 +68,9 @@ public final class Snapshot implements AutoCloseable {
 
     /** Returns the state at a time, which takes this one's place, unless its history has expired. */
     Optional<Snapshot> at(long time, MemoryAccount memory) {
+        // Scans of a view return the order that they will have when this time is in the past.
         return Long.compareUnsigned(time, time()) >= 0
-                ? Optional.of(this)
+                ? Optional.of(new Snapshot(store.asView(), state, learned, shown, closing))
                 : PastState.of(store, state, time, memory)
                         .map(past -> new Snapshot(past.store(), past.state(), learned, shown, () -> {
                             memory.close();

@@ -21,6 +21,8 @@ import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.index.IndexKeyRange;
+import java.math.BigInteger;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -124,8 +126,9 @@ class StoredCollectionTest {
     private void insert(int count) {
         List<RawDocument> documents = new ArrayList<>();
         for (int i = 0; i < count; i++) {
-            documents.add(TestMember.document("{_id: " + ++nextId + ", k: " + random.nextInt(KEYS) + ", t: {$date: "
-                    + random.nextInt(1_000_000) + "}, tags: [1, 2]}"));
+            documents.add(TestMember.document(
+                    "{_id: " + ++nextId + ", k: " + random.nextInt(KEYS) + ", t: {$date: " + random.nextInt(1_000_000)
+                            + "}, tags: [1, 2], text: '" + new BigInteger(400, random).toString(36) + "'}"));
         }
         assertThat(test.member()
                         .inserter()
@@ -218,6 +221,54 @@ class StoredCollectionTest {
                             stored.bulkScan(after.map(within::afterPosition).orElse(within))),
                     expected));
         }
+    }
+
+    @Test
+    void aScanInAnyOrderIsTheSameWithColdAndWarmCaches() {
+        List<RawDocument> written = readInAnyOrder();
+        assertEachOnce(written, model);
+
+        snapshot.close();
+        test.reopen();
+        snapshot = test.member().snapshot();
+        stored = snapshot.stored(snapshot.catalog().get(THINGS));
+        assertThat(readInAnyOrder()).isEqualTo(written);
+        assertThat(readInAnyOrder()).isEqualTo(written);
+
+        // The cache now holds later states than the snapshot.
+        deleteSome();
+        insert(100);
+        assertThat(readInAnyOrder()).isEqualTo(written);
+    }
+
+    private List<RawDocument> readInAnyOrder() {
+        List<RawDocument> found = new ArrayList<>();
+        List<RecordId> ids = new ArrayList<>();
+        try (DocumentScan scan = stored.scanInAnyOrder()) {
+            for (RawDocument document = scan.next(); document != null; document = scan.next()) {
+                found.add(document);
+                ids.add(scan.id());
+            }
+        }
+        assertThat(ids.stream().map(id -> stored.get(id).orElseThrow()).toList())
+                .isEqualTo(found);
+        return found;
+    }
+
+    @Test
+    void anIndexCountsOnlyWideRangesOfOrderKeys() {
+        test.member().engine().flush();
+        if (kind == Kind.KEY_ORDER) {
+            long wide = model.stream().filter(document -> keyOf(document) > 0).count();
+            assertThat(RangeCounter.count(stored, keys(1, KEYS), () -> {})).hasValue(wide);
+            assertThat(RangeCounter.count(stored, keys(1, 2), () -> {})).isEmpty();
+        }
+        // These records are cached, or not in key order.
+        assertThat(stored.countIfCheap(keys(1, KEYS), () -> {})).isEmpty();
+    }
+
+    private static IndexKeyRange keys(int min, int max) {
+        return new IndexKeyRange(bound(min), bound(max));
     }
 
     private static List<RawDocument> readInBatches(ShardKeyIndex index, KeyRange range) {

@@ -124,6 +124,11 @@ public final class Execution implements AutoCloseable {
             }
 
             @Override
+            public long count(Runnable checkAlive) {
+                return Execution.this.count();
+            }
+
+            @Override
             public void close() {
                 Execution.this.close();
             }

@@ -14,6 +14,8 @@ import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.RunContext;
 import java.util.Iterator;
 import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 import org.bson.BsonValue;
 
 /** The leaves of plans. */
@@ -22,31 +24,24 @@ final class Scans {
 
     static final class OfRecords extends Operator {
         private final Source.Walk<Source.Stored> records;
-        private final DocumentTest filter;
-        private final RunContext context;
-        private final NodeCounters counters;
 
         OfRecords(PlanNode.CollectionScan scan, Source source, RunContext context, NodeCounters counters) {
             super(List.of());
-            this.filter = FilterCompiler.compile(scan.filter(), context);
-            this.context = context;
-            this.counters = counters;
-            this.records = source.records(scan.backwards());
+            DocumentTest filter = FilterCompiler.compile(scan.filter(), context);
+            Predicate<RawDocument> examine = document -> {
+                context.interruption().check();
+                counters.oneDocument();
+                return filter.test(document);
+            };
+            records = scan.anyOrder()
+                    ? source.matching(examine)
+                    : Source.matching(source.records(scan.backwards()), examine);
         }
 
         @Override
         public Row next() {
-            while (true) {
-                Source.Stored record = records.next();
-                if (record == null) {
-                    return null;
-                }
-                context.interruption().check();
-                counters.oneDocument();
-                if (filter.test(record.document())) {
-                    return new Row(record.id(), record.document());
-                }
-            }
+            Source.Stored record = records.next();
+            return record == null ? null : new Row(record.id(), record.document());
         }
 
         @Override
@@ -67,7 +62,7 @@ final class Scans {
         private final Source source;
         private final RunContext context;
         private final NodeCounters counters;
-        private final List<IndexKeyRange> ranges;
+        private List<IndexKeyRange> ranges;
         private final boolean[] descending;
         /** Whether one document may have several entries: for its arrays, or for each of its paths. */
         private final boolean repeats;
@@ -141,6 +136,14 @@ final class Scans {
         public long skip(long count) {
             if (repeats || keyFilter != null) {
                 return super.skip(count);
+            }
+            if (count == Long.MAX_VALUE && entries == null && !skipsKeys && ranges.size() == 1) {
+                OptionalLong all = source.count(scan.index(), ranges.getFirst(), context.interruption()::check);
+                if (all.isPresent()) {
+                    ranges = List.of();
+                    counters.addKeys(all.getAsLong());
+                    return all.getAsLong();
+                }
             }
             // The first entry opens the scan.
             long skipped = super.skip(Math.min(1, count));

@@ -8,6 +8,8 @@ import io.ostraka.query.index.IndexKeyRange;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
+import java.util.function.Predicate;
 
 /**
  * Where documents come from: one collection in one View. The node implements it; everything it gives belongs to the
@@ -49,6 +51,35 @@ public interface Source {
 
     /** All records in the order of their ids, or from the last to the first. */
     Walk<Stored> records(boolean backwards);
+
+    /** The records that pass a test, in the order that is fastest. Repeated scans of unchanged data have the same order. */
+    default Walk<Stored> matching(Predicate<RawDocument> test) {
+        return matching(records(false), test);
+    }
+
+    /** Omits the records that fail a test. */
+    static Walk<Stored> matching(Walk<Stored> records, Predicate<RawDocument> test) {
+        return new Walk<>() {
+            @Override
+            public Stored next() {
+                Stored record = records.next();
+                while (record != null && !test.test(record.document())) {
+                    record = records.next();
+                }
+                return record;
+            }
+
+            @Override
+            public void close() {
+                records.close();
+            }
+        };
+    }
+
+    /** Returns the number of an index's entries in a range, if there is a faster way than to scan them. */
+    default OptionalLong count(IndexDefinition index, IndexKeyRange range, Runnable checkAlive) {
+        return OptionalLong.empty();
+    }
 
     /**
      * The entries of an index with keys in a range, each key with its records in their order, or all of it backwards.

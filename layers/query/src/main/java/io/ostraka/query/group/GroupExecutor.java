@@ -40,7 +40,6 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class GroupExecutor implements BlockingStage {
     private static final int GROUP_OVERHEAD_BYTES = 160;
-    private static final int COUNT_STEP = 256;
 
     /** With this many documents per group, sorted runs are much smaller than partitions of the input. */
     private static final int GOOD_REDUCTION = 4;
@@ -131,10 +130,10 @@ public final class GroupExecutor implements BlockingStage {
     }
 
     private void count(DocumentStream input) {
-        for (long step = input.skip(COUNT_STEP); step > 0; step = input.skip(COUNT_STEP)) {
-            context.interruption().check();
+        // The sum stays an int while it fits.
+        for (long left = input.count(context.interruption()::check); left > 0; left -= Integer.MAX_VALUE) {
             for (Accumulator sum : stateOf(id(new Scope(RawDocument.EMPTY, context))).accumulators) {
-                sum.add(new BsonInt32((int) step));
+                sum.add(new BsonInt32((int) Math.min(left, Integer.MAX_VALUE)));
             }
         }
     }

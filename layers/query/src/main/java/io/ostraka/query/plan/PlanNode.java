@@ -24,7 +24,8 @@ public sealed interface PlanNode {
     /** Scans a sealed time series. With a {@code group}, its rows are the groups. */
     record ColumnScan(ColumnQuery query, Optional<Stage.Group> group) implements PlanNode {}
 
-    record CollectionScan(Filter filter, boolean backwards) implements PlanNode {}
+    /** @param anyOrder whether the source may choose the order, instead of using the stored one */
+    record CollectionScan(Filter filter, boolean backwards, boolean anyOrder) implements PlanNode {}
 
     /**
      * A walk over an index's entries.

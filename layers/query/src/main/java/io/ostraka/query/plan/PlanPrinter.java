@@ -79,7 +79,7 @@ public final class PlanPrinter {
     public static BsonDocument own(PlanNode node) {
         BsonDocument document = new BsonDocument("stage", new BsonString(stage(node)));
         switch (node) {
-            case PlanNode.CollectionScan(var filter, var backwards) -> {
+            case PlanNode.CollectionScan(var filter, var backwards, var unused) -> {
                 filter(document, filter);
                 direction(document, backwards);
             }
@@ -224,7 +224,7 @@ public final class PlanPrinter {
     private static void tree(PlanNode node, String indent, StringBuilder text) {
         text.append(indent).append(stage(node));
         switch (node) {
-            case PlanNode.CollectionScan(var filter, var backwards) -> {
+            case PlanNode.CollectionScan(var filter, var backwards, var unused) -> {
                 text.append(backwards ? " backward" : "");
                 text.append(
                         filter.isEverything()

@@ -311,8 +311,9 @@ public final class Planner {
     }
 
     private PlanNode overCollection(boolean backwards) {
+        boolean anyOrder = !backwards && query.hint().isEmpty();
         return end.finish(
-                end.owned(new PlanNode.CollectionScan(query.filter(), backwards)),
+                end.owned(new PlanNode.CollectionScan(query.filter(), backwards, anyOrder)),
                 query.sort().isEmpty());
     }
 

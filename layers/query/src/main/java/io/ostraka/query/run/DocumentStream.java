@@ -19,6 +19,16 @@ public interface DocumentStream extends AutoCloseable {
         return skipped;
     }
 
+    /** Skips all remaining documents and returns their number. It calls {@code checkAlive} now and then. */
+    default long count(Runnable checkAlive) {
+        long count = 0;
+        for (long step = skip(256); step > 0; step = skip(256)) {
+            checkAlive.run();
+            count += step;
+        }
+        return count;
+    }
+
     /** Whether this is a nested pipeline that can give other documents each time it runs. */
     default boolean isRandom() {
         return false;

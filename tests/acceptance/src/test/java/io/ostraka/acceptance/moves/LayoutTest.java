@@ -237,7 +237,10 @@ class LayoutTest {
     }
 
     private List<Integer> values(String field) {
-        return things.find().map(each -> each.getInteger(field)).into(new ArrayList<>());
+        return things.find()
+                .hint(parse("{$natural: 1}"))
+                .map(each -> each.getInteger(field))
+                .into(new ArrayList<>());
     }
 
     private Document statistics() {
