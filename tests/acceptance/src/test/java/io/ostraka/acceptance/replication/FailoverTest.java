@@ -54,7 +54,8 @@ class FailoverTest {
     private void directly(int seconds) {
         try (MemberProcesses members = new MemberProcesses(folder, 3)) {
             members.initiate();
-            run(members, members.connectionString("&" + OPTIONS), seconds);
+            // The weakest acknowledged write concern must be as safe as the default.
+            run(members, members.connectionString("&w=1&journal=false&" + OPTIONS), seconds);
         }
     }
 
