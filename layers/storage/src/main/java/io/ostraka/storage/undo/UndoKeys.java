@@ -13,6 +13,9 @@ import org.jspecify.annotations.Nullable;
 /** Lists the keys of a range that have an undo record in any of several buckets. Not thread-safe. */
 @NullMarked
 final class UndoKeys implements Layer.KeyCursor {
+    /** The records of one key that a scan steps over before it seeks past the rest. */
+    private static final int MAX_STEPS = 8;
+
     private final Family family;
     private final List<Bucket> buckets;
 
@@ -62,18 +65,26 @@ final class UndoKeys implements Layer.KeyCursor {
                     && Keys.precedes(sought, key, backwards)
                     && (found == null || Keys.precedes(key, found, backwards));
             if (!known) {
+                boolean onKey = !soughtBackwards && Arrays.equals(found, key);
                 sought = key;
                 soughtBackwards = backwards;
-                found = backwards ? before(key, inclusive) : after(key, inclusive);
+                found = backwards ? before(key, inclusive) : after(key, inclusive, onKey);
             }
             return found;
         }
 
-        private byte @Nullable [] after(byte[] key, boolean inclusive) {
-            byte[] next = current(rows.seek(UndoRecords.start(id, family, key)));
-            return next != null && Arrays.compareUnsigned(next, key) < (inclusive ? 0 : 1)
-                    ? current(rows.seek(UndoRecords.key(id, family, next, -1)))
-                    : next;
+        private byte @Nullable [] after(byte[] key, boolean inclusive, boolean onKey) {
+            byte[] next = onKey ? key : current(rows.seek(UndoRecords.start(id, family, key)));
+            if (next == null || Arrays.compareUnsigned(next, key) >= (inclusive ? 0 : 1)) {
+                return next;
+            }
+            for (int step = 0; step < MAX_STEPS; step++) {
+                byte[] following = current(rows.next());
+                if (!Arrays.equals(following, next)) {
+                    return following;
+                }
+            }
+            return current(rows.seek(UndoRecords.key(id, family, next, -1)));
         }
 
         private byte @Nullable [] before(byte[] key, boolean inclusive) {
