@@ -10,7 +10,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonJavaScript;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
-import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,17 +21,27 @@ final class OriginalTypes {
 
     private OriginalTypes() {}
 
-    /** Keeps the order of the original's fields and, as in MongoDB, its ints. Takes ownership of {@code returned}. */
+    /** Keeps the order of the original's fields and, as in MongoDB, their types. Takes ownership of {@code returned}. */
     static BsonDocument restore(BsonDocument returned, RawDocument original) {
         BsonDocument restored = new BsonDocument();
         for (RawCursor field = original.cursor(); field.next(); ) {
             BsonValue value = returned.remove(field.name());
             if (value != null) {
-                restored.put(field.name(), field.type() == BsonType.INT32 ? asInt(value) : value);
+                restored.put(field.name(), withType(value, field));
             }
         }
         restored.putAll(returned);
         return restored;
+    }
+
+    /** An int stays one if it can. A type that JavaScript lacks returns if the value is unchanged. */
+    private static BsonValue withType(BsonValue value, RawCursor original) {
+        return switch (original.type()) {
+            case INT32 -> asInt(value);
+            case SYMBOL, DATE_TIME, JAVASCRIPT_WITH_SCOPE, DB_POINTER ->
+                value.equals(asReturned(original.value())) ? original.value() : value;
+            default -> value;
+        };
     }
 
     private static BsonValue asInt(BsonValue value) {

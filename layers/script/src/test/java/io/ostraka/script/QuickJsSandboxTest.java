@@ -96,6 +96,14 @@ class QuickJsSandboxTest {
     }
 
     @Test
+    void anEmbeddedDocumentKeepsATypeThatJavaScriptLacks() {
+        BsonDocument document = BsonDocument.parse("{x: {y: {$symbol: 's'}}, n: 1}");
+
+        assertThat(sandbox.call(new Script("function(d) { return [d]; }"), List.of(document)))
+                .isEqualTo(new BsonArray(List.of(document)));
+    }
+
+    @Test
     void aKillEndsAScript() {
         operation.kill(INTERRUPTED.because("killed"));
 
