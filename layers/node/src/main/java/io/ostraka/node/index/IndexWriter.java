@@ -331,7 +331,10 @@ public final class IndexWriter {
         }
     }
 
-    /** Loads several unfinished indexes in one scan. They may be from different commands, so each still ends on its own. */
+    /**
+     * Loads several unfinished indexes in one scan. They may be from different commands, so each still ends on its own. An index whose
+     * position is in key order keeps that position if this scan goes by number, and must then continue from it.
+     */
     private void resumeTogether(CollectionEntry entry, Operation operation) {
         List<Integer> idents = entry.indexes().stream()
                 .filter(index -> !index.isReady() && index.hasCurrentKeys())
