@@ -1,6 +1,7 @@
 package io.ostraka.bench;
 
 import io.ostraka.bench.compare.CompareCommand;
+import io.ostraka.bench.compare.HeadlineBench;
 import io.ostraka.bench.floor.RocksFloor;
 import io.ostraka.bench.lab.LabBench;
 import io.ostraka.bench.load.LoadCommand;
@@ -31,13 +32,14 @@ import java.util.Arrays;
 /** {@code ./ostraka bench}. */
 public final class Main {
     private static final String HELP = """
-            Usage: ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
+            Usage: ostraka bench headline DIR           the README's figures beside the MongoDB in DIR, as a table and a plot
+                   ostraka bench load [OPTION ...]      load over the official Java driver; --help lists the options
                    ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
-            ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
-            ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
-                   ostraka bench scripts DIR [SHAPE [ORDERS]]  $where, $function, $accumulator and mapReduce, beside MongoDB
+                   ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
+                   ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
+                   ostraka bench scripts DIR [SHAPE [ORDERS [PATTERN]]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
@@ -77,6 +79,7 @@ public final class Main {
         String what = arguments.length == 0 ? "help" : arguments[0];
         String[] rest = Arrays.copyOfRange(arguments, Math.min(1, arguments.length), arguments.length);
         switch (what) {
+            case "headline" -> HeadlineBench.run(Arrays.asList(rest));
             case "load" -> System.exit(LoadCommand.run(rest));
             case "rocks" -> RocksFloor.run(rest.length == 0 ? 3 : Integer.parseInt(rest[0]));
             case "replication" -> ReplicationBench.run(rest.length == 0 ? 3 : Integer.parseInt(rest[0]));

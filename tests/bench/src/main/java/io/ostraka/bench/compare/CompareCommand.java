@@ -1,13 +1,11 @@
 package io.ostraka.bench.compare;
 
 import io.ostraka.bench.processes.ProcessCluster;
-import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
-import java.util.SplittableRandom;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -53,12 +51,14 @@ public final class CompareCommand {
                                                         .skip(3)
                                                         .map(Long::valueOf)
                                                         .toList()
-                                                : new SplittableRandom(Clock.SYSTEM.wallMillis())
-                                                        .longs(3, 0, 1_000_000)
-                                                        .boxed()
-                                                        .toList());
+                                                : GeneratedComparison.freshSeeds());
                     case "contention" -> ContentionComparison.run(ours, theirs, size);
-                    case "scripts" -> new Comparison(ours, theirs).runScripts(size);
+                    case "scripts" ->
+                        new Comparison(ours, theirs)
+                                .runScripts(
+                                        size,
+                                        Pattern.compile(argument(arguments, 3, ""))
+                                                .asPredicate());
                     case "rebalance" -> new Comparison(ours, theirs).moveData(size);
                     default ->
                         new Comparison(ours, theirs)

@@ -2,8 +2,8 @@ package io.ostraka.bench.compare;
 
 import com.mongodb.client.model.IndexOptions;
 import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.report.Figure;
 import java.util.ArrayList;
-import java.util.Collections;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.IntFunction;
@@ -23,14 +23,14 @@ final class Comparison {
 
     private final Deployment ours;
     private final Deployment theirs;
-    private final List<Double> ratios = new ArrayList<>();
+    private final List<Figure> figures = new ArrayList<>();
 
     Comparison(Deployment ours, Deployment theirs) {
         this.ours = ours;
         this.theirs = theirs;
     }
 
-    void run(int size, Predicate<String> selected) {
+    List<Figure> run(int size, Predicate<String> selected) {
         // The client's own warm-up would otherwise slow whichever side loads first. Both sides get the same.
         for (Deployment on : List.of(theirs, ours)) {
             on.reset();
@@ -53,16 +53,20 @@ final class Comparison {
         System.out.printf(
                 Locale.ROOT,
                 "Geometric mean of %d workloads: %.2f; lowest: %.2f%n",
-                ratios.size(),
-                Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
-                Collections.min(ratios));
+                figures.size(),
+                Figure.geometricMean(figures).ratio(),
+                figures.stream().mapToDouble(Figure::ratio).min().orElseThrow());
+        return figures;
     }
 
-    void runScripts(int size) {
+    List<Figure> runScripts(int size, Predicate<String> selected) {
         List.of(ours, theirs).forEach(on -> {
             var _ = load(on, size);
         });
-        ScriptWorkloads.all().forEach(workload -> compare(workload, size));
+        ScriptWorkloads.all().stream()
+                .filter(workload -> selected.test(workload.name()))
+                .forEach(workload -> compare(workload, size));
+        return figures;
     }
 
     /** Loads one side at a time, so that its background work does not slow the other. */
@@ -123,14 +127,14 @@ final class Comparison {
     }
 
     void report(String name, long ourNanos, long theirNanos) {
-        ratios.add((double) theirNanos / ourNanos);
+        figures.add(Figure.cost(name, "ms", ourNanos / 1e6, theirNanos / 1e6));
         System.out.printf(
                 Locale.ROOT,
                 "%-36s %9.1f ms against %9.1f ms %6.2f%n",
                 name,
                 ourNanos / 1e6,
                 theirNanos / 1e6,
-                ratios.getLast());
+                figures.getLast().ratio());
     }
 
     /** Moves a collection's only chunk around the shards, idle and under load, then reshards it. */

@@ -12,9 +12,14 @@ import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** One side of a comparison. Both sides acknowledge writes after a majority has synced them to disk. */
+/**
+ * One side of a comparison. Both sides acknowledge writes after a majority has synced them to disk.
+ *
+ * @param startSeconds the time to start the processes, one after another, and to assemble them
+ */
 @NullMarked
-record Deployment(ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder) {
+record Deployment(
+        ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder, double startSeconds) {
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "1"};
 
@@ -31,15 +36,14 @@ record Deployment(ProcessCluster processes, MongoClient client, boolean sharded,
                 processes,
                 client,
                 shape.equals("shards") || shape.equals("insertion"),
-                shape.equals("insertion") && !processes.runsMongodb());
+                shape.equals("insertion") && !processes.runsMongodb(),
+                (System.nanoTime() - start) / 1e9);
         deployment.reset();
-        long ready = System.nanoTime();
-
         processes.awaitIdle();
         System.out.printf(
                 Locale.ROOT,
                 "Ready after %.1f s, idle after %.1f s%n",
-                (ready - start) / 1e9,
+                deployment.startSeconds,
                 (System.nanoTime() - start) / 1e9);
         return deployment;
     }

@@ -4,10 +4,13 @@ import com.mongodb.ClientSessionOptions;
 import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.bench.report.Figure;
+import io.ostraka.core.time.Clock;
 import io.ostraka.workload.QueryGenerator;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.SplittableRandom;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -32,33 +35,47 @@ final class GeneratedComparison {
         this.theirs = theirs;
     }
 
-    /** Runs one pass for each seed, after a warm-up on other seeds. */
+    static List<Long> freshSeeds() {
+        return new SplittableRandom(Clock.SYSTEM.wallMillis())
+                .longs(3, 0, 1_000_000)
+                .boxed()
+                .toList();
+    }
+
     void run(int size, List<Long> seeds) {
+        var _ = runSeeds(size, seeds);
+        List.of(ours, theirs).forEach(on -> HardQueries.load(on, size));
+        ours.processes().awaitIdle();
+        HardQueries.all(size).forEach(this::compare);
+    }
+
+    /** Runs one pass for each seed, after a warm-up on other seeds, and returns the geometric mean of all queries. */
+    Figure runSeeds(int size, List<Long> seeds) {
         for (int i = 1; i <= WARM_UP_COLLECTIONS; i++) {
             QueryGenerator generator = load(-i, 1_500, List.of(ours));
             Stream.generate(generator::query).limit(WARM_UP_QUERIES).forEach(query -> send(ours, parse(query)));
         }
         ours.processes().awaitIdle();
+        List<Figure> means = new ArrayList<>();
         for (long seed : seeds) {
-            List<Double> ratios = new ArrayList<>();
+            List<Figure> figures = new ArrayList<>();
             for (int i = 0; i < COLLECTIONS; i++) {
                 QueryGenerator generator = load(seed * COLLECTIONS + i, size, List.of(ours, theirs));
                 Stream.generate(generator::query)
                         .filter(query -> send(theirs, parse(query)) >= 0)
                         .limit(QUERIES)
-                        .forEach(query -> ratios.add(compare(query, List.of(query))));
+                        .forEach(query -> figures.add(compare(query, List.of(query))));
             }
+            means.add(Figure.geometricMean(figures));
             System.out.printf(
                     Locale.ROOT,
                     "Seed %d: geometric mean %.2f; %d of %d queries below 0.5%n",
                     seed,
-                    Math.exp(ratios.stream().mapToDouble(Math::log).average().orElseThrow()),
-                    ratios.stream().filter(ratio -> ratio < 0.5).count(),
-                    ratios.size());
+                    means.getLast().ratio(),
+                    figures.stream().filter(figure -> figure.ratio() < 0.5).count(),
+                    figures.size());
         }
-        List.of(ours, theirs).forEach(on -> HardQueries.load(on, size));
-        ours.processes().awaitIdle();
-        HardQueries.all(size).forEach(this::compare);
+        return Figure.geometricMean(means);
     }
 
     private static QueryGenerator load(long seed, int size, List<Deployment> sides) {
@@ -105,7 +122,7 @@ final class GeneratedComparison {
         }
     }
 
-    private double compare(String name, List<String> queries) {
+    private Figure compare(String name, List<String> queries) {
         List<RawBsonDocument> commands =
                 queries.stream().map(GeneratedComparison::parse).toList();
         List<Long> our = new ArrayList<>();
@@ -114,15 +131,15 @@ final class GeneratedComparison {
                 our.size() < MIN_ROUNDS || System.nanoTime() - start < QUERY_NANOS + our.getFirst(); ) {
             Comparison.checkEqual(name, time(ours, commands, our), time(theirs, commands, their));
         }
-        double ratio = (double) Rounds.typical(their) / Rounds.typical(our);
+        Figure figure = Figure.cost(name, "ms", Rounds.typical(our) / 1e6, Rounds.typical(their) / 1e6);
         System.out.printf(
                 Locale.ROOT,
                 "%6.2f %8.2f ms against %8.2f ms  %s%n",
-                ratio,
-                Rounds.typical(our) / 1e6,
-                Rounds.typical(their) / 1e6,
+                figure.ratio(),
+                figure.ostraka(),
+                figure.mongodb(),
                 name);
-        return ratio;
+        return figure;
     }
 
     private static List<Long> time(Deployment on, List<RawBsonDocument> commands, List<Long> times) {

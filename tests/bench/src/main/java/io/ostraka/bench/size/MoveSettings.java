@@ -13,6 +13,7 @@ import org.jspecify.annotations.NullMarked;
  * @param chunkMegabytes by default 128 for 3 GB, and less in proportion
  * @param seconds the time after which balancing is stopped, and the longest wait for the cleanup
  * @param warmUp the seconds in which Ostraka's JVMs rehearse migrations and queries
+ * @param cleanup whether to wait for the cleanup, and measure it
  * @param cleanupDelay the seconds that orphans stay; the servers' default of 900 also outlasts a move of a few gigabytes
  * @param cacheMegabytes by default a sixth of the data, but at least MongoDB's minimum
  * @param keys the shard keys of {@code add}
@@ -30,13 +31,14 @@ record MoveSettings(
         int members,
         int seconds,
         int warmUp,
+        boolean cleanup,
         int cleanupDelay,
         List<String> keys,
         List<String> methods,
         boolean fastLoad,
         List<String> parameters) {
     static final String USAGE =
-            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 cacheMegabytes=512 members=1 seconds=600 warmUp=40 cleanupDelay=150 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
+            "systems=shardKey,insertion,mongodb megabytes=3000 chunkMegabytes=128 cacheMegabytes=512 members=1 seconds=600 warmUp=40 cleanup=true cleanupDelay=150 keys=ranged,hashed methods=balancer,reshard fastLoad=false parameters=NAME=VALUE,...";
 
     static MoveSettings parse(Path mongodb, List<String> options) {
         Map<String, String> given = new HashMap<>();
@@ -51,6 +53,7 @@ record MoveSettings(
                 number(given, "members", 1),
                 number(given, "seconds", 600),
                 number(given, "warmUp", 40),
+                choices(given, "cleanup", "true", "false").getFirst().equals("true"),
                 number(given, "cleanupDelay", 150),
                 choices(given, "keys", "ranged", "hashed"),
                 choices(given, "methods", "balancer", "reshard"),

@@ -142,14 +142,17 @@ final class ShardedEvents {
         cluster.onMembers("{setParameter: 1, wiredTigerEngineRuntimeConfig: 'cache_size=" + megabytes + "M'}");
     }
 
-    void scanLargeTenant() throws IOException {
+    /** Returns the seconds that the scan takes. */
+    double scanLargeTenant() throws IOException {
         long before = cluster.usage().readBytes();
         long start = System.nanoTime();
         // The second condition makes the server read every document.
         long found = events.countDocuments(Filters.and(Filters.eq("tenant", LARGE_TENANT), Filters.gte("status", 0)));
+        double seconds = SizeBench.secondsSince(start);
         SizeBench.print(
                 "  Scan of a tenant of %.1f MB: %.1f MB read in %.2f s",
-                found * EVENT_BYTES / 1e6, (cluster.usage().readBytes() - before) / 1e6, SizeBench.secondsSince(start));
+                found * EVENT_BYTES / 1e6, (cluster.usage().readBytes() - before) / 1e6, seconds);
+        return seconds;
     }
 
     private BsonDocument anyKey(SplittableRandom random) {

@@ -35,15 +35,19 @@ final class SteadyClients implements AutoCloseable {
                 Thread.ofPlatform()::start);
     }
 
-    /** Describes the latencies since the last call. */
-    String takeLatencies() {
+    record Latencies(double p50Millis, double p99Millis, double maxMillis) {
+        @Override
+        public String toString() {
+            return String.format(
+                    Locale.ROOT, "clients' p50 %.1f ms, p99 %.1f ms, max %.0f ms", p50Millis, p99Millis, maxMillis);
+        }
+    }
+
+    /** Returns the latencies since the last call. */
+    Latencies takeLatencies() {
         Histogram taken = latencies.getIntervalHistogram();
-        return String.format(
-                Locale.ROOT,
-                "clients' p50 %.1f ms, p99 %.1f ms, max %.0f ms",
-                taken.getValueAtPercentile(50) / 1e6,
-                taken.getValueAtPercentile(99) / 1e6,
-                taken.getMaxValue() / 1e6);
+        return new Latencies(
+                taken.getValueAtPercentile(50) / 1e6, taken.getValueAtPercentile(99) / 1e6, taken.getMaxValue() / 1e6);
     }
 
     @Override

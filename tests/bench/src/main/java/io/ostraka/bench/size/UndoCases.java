@@ -88,7 +88,7 @@ final class UndoCases implements AutoCloseable {
                 BsonTimestamp time = cluster.damage(Filters.eq("tenant", 0));
                 var _ = others.takeLatencies();
                 double seconds = cluster.undo(time, "{tenant: 0}");
-                String during = others.takeLatencies();
+                SteadyClients.Latencies during = others.takeLatencies();
                 SizeBench.pause((long) (seconds * 1_000));
                 SizeBench.print(
                         "Round %d: undid %d events of %d in %.1f s; meanwhile %s; afterwards %s",
