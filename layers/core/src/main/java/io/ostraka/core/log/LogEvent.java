@@ -2,6 +2,9 @@ package io.ostraka.core.log;
 
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import org.bson.BsonBoolean;
+import org.bson.BsonDouble;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -26,12 +29,22 @@ public final class LogEvent {
         int next = 0;
         while (placeholders.find()) {
             Object value = values[next] instanceof BsonString text ? text.getValue() : values[next];
-            event = event.addKeyValue(placeholders.group(1), value).addArgument(value);
+            event = event.addKeyValue(placeholders.group(1), value).addArgument(inMessage(value));
             next++;
         }
         if (next < values.length && values[next] instanceof Throwable cause) {
             event = event.setCause(cause);
         }
         event.log(placeholders.replaceAll("{}"));
+    }
+
+    /** BSON scalars print their class names. */
+    private static @Nullable Object inMessage(@Nullable Object value) {
+        return switch (value) {
+            case BsonBoolean flag -> flag.getValue();
+            case BsonDouble number -> number.getValue();
+            case BsonNumber number when !number.isDecimal128() -> number.longValue();
+            case null, default -> value;
+        };
     }
 }
