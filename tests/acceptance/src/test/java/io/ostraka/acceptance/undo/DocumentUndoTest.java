@@ -97,6 +97,23 @@ class DocumentUndoTest {
     }
 
     @Test
+    void listsTheDeleteOfOneDocument() {
+        db.insert("c", "{_id: 1}");
+        List<String> before = db.contents("c");
+        db.delete("c", "{_id: 1}");
+        UndoRun scope = new UndoRun(uri, "--ns", db.name());
+
+        String listing = scope.with("--since", Instant.now().minusSeconds(30)).succeeds();
+        Matcher listed = Pattern.compile("delete \\S+, 1 document +(--time \\S+ --until \\S+)")
+                .matcher(listing);
+        assertThat(listed.find()).as(listing).isTrue();
+        scope.with((Object[]) listed.group(1).split(" ", -1))
+                .with("--dir", directory, "--apply")
+                .succeeds();
+        assertThat(db.contents("c")).isEqualTo(before);
+    }
+
+    @Test
     void undoesTheListedWriteAndKeepsLaterOnes() {
         db.shardByTenant("c", 5);
         db.insert("c", 60, i -> "{_id: " + i + ", tenant: " + i % 3 * 3 + ", price: " + i + "}");

@@ -65,11 +65,14 @@ public final class Endpoint implements AutoCloseable {
         try {
             BsonDocument hello = admin(doc("hello", 1));
             sharded = text(hello, "msg").equals("isdbgrid");
-            if (!sharded && !hello.containsKey("setName")) {
-                throw new SyncException("it is neither a replica set nor a sharded cluster");
-            }
             BsonDocument build = admin(doc("buildInfo", 1));
             ostraka = build.containsKey("ostraka");
+            if (!sharded && !hello.containsKey("setName")) {
+                throw new SyncException("it is neither a replica set nor a sharded cluster"
+                        + (ostraka
+                                ? ". Restart a standalone Ostraka server, such as the mongo image, with --setParameter strictStandalone=false."
+                                : ""));
+            }
             if (Bsons.number(hello, "maxWireVersion") < MIN_WIRE_VERSION
                     || text(build.getDocument("ostraka", doc()), "version").matches("0\\.[12]\\..*")) {
                 throw new SyncException("it is older than MongoDB 6.0 or Ostraka 0.3. Upgrade it first.");

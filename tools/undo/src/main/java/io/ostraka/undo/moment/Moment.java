@@ -30,6 +30,7 @@ record Moment(String operation, String namespace, BsonTimestamp first, BsonTimes
     }
 
     String description() {
-        return operation + " " + namespace + (count == 0 ? "" : String.format(Locale.ROOT, ", %,d documents", count));
+        String documents = String.format(Locale.ROOT, ", %,d document%s", count, count == 1 ? "" : "s");
+        return operation + " " + namespace + (count == 0 ? "" : documents);
     }
 }

@@ -38,13 +38,12 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Lists the DDL operations and large writes in a scope, from a change stream. Single-use. */
+/** Lists the DDL operations and largest writes in a scope, from a change stream. Single-use. */
 @NullMarked
 public final class MomentFinder {
     private static final Duration DEFAULT_PERIOD = Duration.ofHours(1);
-    private static final int MIN_DOCUMENTS = 10;
 
-    /** The latest DDL operations and the largest writes are kept. */
+    /** The latest DDL operations and the largest writes are kept, and of equal writes the latest. */
     private static final int MAX_OF_EACH = 30;
 
     private static final List<String> WRITES = List.of("insert", "update", "replace", "delete");
@@ -54,7 +53,8 @@ public final class MomentFinder {
     private final Output output;
     private final Map<List<String>, Bursts> bursts = new HashMap<>();
     private final Queue<Moment> operations = new PriorityQueue<>(Comparator.comparing(Moment::first));
-    private final Queue<Moment> writes = new PriorityQueue<>(Comparator.comparingLong(Moment::count));
+    private final Queue<Moment> writes =
+            new PriorityQueue<>(Comparator.comparingLong(Moment::count).thenComparing(Moment::first));
     private boolean truncated;
 
     public MomentFinder(Deployment deployment, Scope scope, Output output) {
@@ -79,8 +79,8 @@ public final class MomentFinder {
                 .forEach(each ->
                         keep(operations, new Moment(each.command(), each.namespace(), each.start(), each.start(), 0)));
 
-        output.result("DDL operations and writes of at least " + MIN_DOCUMENTS + " documents since "
-                + deployment.describe(start) + (start.equals(wanted) ? ":" : ", where the oplog starts:"));
+        output.result("DDL operations and the largest writes since " + deployment.describe(start)
+                + (start.equals(wanted) ? ":" : ", where the oplog starts:"));
         List<Moment> all = Stream.concat(operations.stream(), writes.stream())
                 .sorted(Comparator.comparing(Moment::first))
                 .toList();
@@ -186,7 +186,8 @@ public final class MomentFinder {
         BsonTimestamp time = Objects.requireNonNull(event.getClusterTime());
         if (WRITES.contains(operation) && scope.includes(namespace)) {
             bursts.computeIfAbsent(
-                            List.of(operation, namespace), _ -> new Bursts(deployment.encoding(), this::addWrites))
+                            List.of(operation, namespace),
+                            _ -> new Bursts(deployment.encoding(), run -> keep(writes, run)))
                     .add(new Moment(operation, namespace, time, time, 1));
         } else if (scope.isAffectedBy(namespace) || scope.includes(target)) {
             keep(
@@ -199,12 +200,6 @@ public final class MomentFinder {
         return namespace == null
                 ? ""
                 : text(namespace, "db") + (namespace.containsKey("coll") ? "." + text(namespace, "coll") : "");
-    }
-
-    private void addWrites(Moment run) {
-        if (run.count() >= MIN_DOCUMENTS) {
-            keep(writes, run);
-        }
     }
 
     private void keep(Queue<Moment> kept, Moment moment) {
