@@ -74,7 +74,12 @@ final class Run {
                                 "the steps before %s succeed",
                                 pending.stream().map(Action::name).toList())
                         .isLessThan(MAX_COVERING_STEPS);
-                run.perform(generator.toward(pending, run::applies));
+                List<Action> wanted = new ArrayList<>(pending);
+                // Some actions need an unsharded collection, and no frequent action provides one.
+                if (run.steps.size() > MAX_COVERING_STEPS / 2) {
+                    wanted.addAll(List.of(ShapeActions.DROP, ShapeActions.CREATE));
+                }
+                run.perform(generator.toward(wanted, run::applies));
             }
             run.perform(new Step(FinalState.ACTION, Slot.ALL.getFirst(), setup.seed()));
         });

@@ -31,6 +31,8 @@ final class ShapeActions {
             REAL.and(EXISTS),
             ShapeActions::changeSearchIndex);
 
+    static final Action DROP = new Action("drop", 1, "drop", EXISTS, ShapeActions::drop);
+
     static final List<Action> ALL = List.of(
             CREATE,
             CREATE_INDEX,
@@ -38,7 +40,7 @@ final class ShapeActions {
             new Action("hide an index", 1, "collMod", INDEXED, ShapeActions::toggleHidden),
             new Action("change options", 1, "", EXISTS, ShapeActions::changeOptions),
             new Action("create a view", 1, "", ALWAYS, ShapeActions::createView),
-            new Action("drop", 1, "drop", EXISTS, ShapeActions::drop),
+            DROP,
             new Action("drop the database", 1, "dropDatabase", EXISTS, ShapeActions::dropDatabase),
             new Action("rename", 3, "renameCollection", EXISTS, ShapeActions::rename),
             new Action("convert to capped", 1, "convertToCapped", UNSHARDED, ShapeActions::convertToCapped),
@@ -146,6 +148,7 @@ final class ShapeActions {
                 && turn.cluster().attempt(turn.database(), json("{convertToCapped: '%s', size: 1e9}", turn.name()));
     }
 
+    /** The clone keeps the source's collation and its limit of documents. */
     private static void cloneAsCapped(Turn turn) {
         Turn target = turn.onAnother();
         if (!target.database().equals(turn.database())) {
@@ -157,9 +160,9 @@ final class ShapeActions {
         BsonDocument command =
                 json("{cloneCollectionAsCapped: '%s', toCollection: '%s', size: 1e9}", turn.name(), target.name());
         if (turn.cluster().attempt(turn.database(), command)) {
-            boolean collated = turn.collection().kind() == CollectionKind.COLLATED;
-            CollectionModel clone =
-                    turn.model().create(target.slot(), collated ? CollectionKind.COLLATED : CollectionKind.PLAIN);
+            CollectionKind kind = turn.collection().kind();
+            boolean inherited = kind == CollectionKind.COLLATED || kind == CollectionKind.CAPPED;
+            CollectionModel clone = turn.model().create(target.slot(), inherited ? kind : CollectionKind.PLAIN);
             clone.isCapped = true;
             turn.collection().documents().forEach(clone::put);
         }
