@@ -42,6 +42,12 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
                 || (index.definition().isOrdered() && !index.definition().isComplete());
     }
 
+    boolean readsSameKeys(Candidate other) {
+        return index.equals(other.index)
+                && bounds.over().equals(other.bounds.over())
+                && bounds.fields().equals(other.bounds.fields());
+    }
+
     int score() {
         int points = bounds.leadingPoints();
         boolean unique = index.definition().unique() || index.definition().isId();

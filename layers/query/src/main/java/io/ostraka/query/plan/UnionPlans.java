@@ -3,7 +3,6 @@ package io.ostraka.query.plan;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.ValueTest;
@@ -136,13 +135,14 @@ final class UnionPlans {
                                     .size();
             boolean repeated = repeatedBytes <= MAX_REPEATED_BYTES;
             complete &= repeated;
+            List<Candidate> outerScans = repeated && !outer.isEmpty() ? selective(candidates(outer)) : List.of();
             for (Filter branch : branches) {
                 Cancellation.check();
                 List<Filter> own = Filters.conjuncts(branch);
                 List<Filter> all = new ArrayList<>(repeated ? outer : List.of());
                 int start = repeated ? at : 0;
                 all.addAll(start, own);
-                List<Scan> scans = scans(Filters.and(all), branch);
+                List<Scan> scans = scans(candidates(all), outerScans);
                 if (scans.isEmpty()) {
                     OptionalInt nested = IntStream.range(0, own.size())
                             .filter(i -> own.get(i) instanceof Filter.Or)
@@ -157,19 +157,26 @@ final class UnionPlans {
             return true;
         }
 
-        private List<Scan> scans(Filter filter, Filter branch) {
-            IndexCandidates candidates = new IndexCandidates(
-                    FindQuery.of(filter).collated(query.collation()).sorted(query.sort()), indexes, limits);
-            List<Candidate> usable = new ArrayList<>();
-            for (PlannedIndex index : indexes) {
-                for (Candidate candidate : candidates.candidates(index)) {
-                    if (candidate.isSelective()
-                            && candidates.isUsable(candidate)
-                            && (filter.equals(branch) || uses(candidate, branch))) {
-                        usable.add(candidate);
-                    }
-                }
-            }
+        private IndexCandidates candidates(List<Filter> conditions) {
+            return new IndexCandidates(
+                    FindQuery.of(Filters.and(conditions))
+                            .collated(query.collation())
+                            .sorted(query.sort()),
+                    indexes,
+                    limits);
+        }
+
+        private List<Candidate> selective(IndexCandidates candidates) {
+            return indexes.stream()
+                    .flatMap(index -> candidates.candidates(index).stream())
+                    .filter(candidate -> candidate.isSelective() && candidates.isUsable(candidate))
+                    .toList();
+        }
+
+        /** Omits the scans that the outer conditions allow by themselves, since one of those answers the whole query. */
+        private List<Scan> scans(IndexCandidates candidates, List<Candidate> outerScans) {
+            List<Candidate> usable = new ArrayList<>(selective(candidates));
+            usable.removeIf(candidate -> outerScans.stream().anyMatch(candidate::readsSameKeys));
             usable.sort(Candidate.LIKELIEST_FIRST);
             List<Scan> scans = new ArrayList<>();
             for (Candidate candidate : usable) {
@@ -181,15 +188,6 @@ final class UnionPlans {
                 scans.add(new Scan(candidate, candidates.residual(candidate)));
             }
             return scans;
-        }
-
-        /** A scan that only the outer conditions bound would repeat for every branch what one scan does. */
-        private static boolean uses(Candidate candidate, Filter branch) {
-            return !candidate.index().definition().isComplete()
-                    || candidate.bounds().over().stream()
-                            .anyMatch(field -> !FilterBounds.of(branch, field.path(), true)
-                                    .intervals()
-                                    .isAll());
         }
 
         /** Returns false if a branch has no index. */

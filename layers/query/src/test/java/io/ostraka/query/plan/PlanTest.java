@@ -259,6 +259,27 @@ class PlanTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
+                "{s: 1, $or: [{y: 1}, {c: 2}]}|false",
+                "{s: {$gt: 1}, $or: [{s: {$gt: 0}, y: 1}, {c: 2}]}|false",
+                "{s: {$gt: 1}, $or: [{s: 5, y: 1}, {c: 2}]}|true",
+                "{y: 1, $or: [{s: {$exists: true}}, {c: 2}]}|true"
+            })
+    void noBranchOfAUnionRepeatsAScanOfTheOuterConditions(String filter, boolean hasUnion) {
+        List<PlannedIndex> indexes = List.of(
+                new PlannedIndex(named("s", "{s: 1}, sparse: true"), 0), new PlannedIndex(named("c", "{c: 1}"), 0));
+        List<PlanNode> plans = Planner.candidates(
+                FindQuery.of(FilterParser.parse(doc(filter))), indexes, Optional.empty(), QueryLimits.DEFAULT);
+        assertThat(plans.stream()
+                        .flatMap(plan -> PlanPrinter.tree(plan).lines())
+                        .anyMatch(line -> line.strip().equals("OR")))
+                .isEqualTo(hasUnion);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            quoteCharacter = '`',
+            value = {
                 "{a: 1}|{}|FETCH;  IXSCAN all $_path: [[\"a\", \"a\"]] a: [[1, 1]]",
                 "{a: {$gt: 1}}|{a: -1}|FETCH;  IXSCAN backward all $_path: [[\"a\", \"a\"]] a: [(1, inf.0]]",
                 "{'a.b': {$exists: true}}|{}|FETCH {\"a.b\": {\"$exists\": true}};  IXSCAN all $_path: [[\"a.b\", \"a.b\"], [\"a.b.\", \"a.b/\")] a.b: [[MinKey, MaxKey]]",
