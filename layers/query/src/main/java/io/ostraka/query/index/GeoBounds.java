@@ -50,8 +50,7 @@ public final class GeoBounds {
                 for (Filter part : all) {
                     Intervals next = of(part, path, method, memory);
                     // One document lies in many cells, so that two conditions cannot be taken together.
-                    if (best.isAll()
-                            || !next.isAll() && next.list().size() < best.list().size()) {
+                    if (width(next) < width(best)) {
                         best = next;
                     }
                 }
@@ -75,6 +74,16 @@ public final class GeoBounds {
             when method instanceof AccessMethod.Sphere -> intervals(SphereCells.of(geometry, memory));
             default -> Intervals.ALL;
         };
+    }
+
+    /** Is proportional to the area of the cells. Halving the keys keeps their difference from overflowing. */
+    private static double width(Intervals cells) {
+        return cells.isAll()
+                ? Double.POSITIVE_INFINITY
+                : cells.list().stream()
+                        .mapToDouble(range -> range.high().asInt64().getValue() / 2
+                                - range.low().asInt64().getValue() / 2)
+                        .sum();
     }
 
     private static Intervals intervals(List<CellRange> cells) {

@@ -21,6 +21,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.bson.BsonArray;
@@ -29,6 +30,8 @@ import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Answers by indexes on places are those of a scan, in the order of distances where that is asked for. */
 class GeoIndexTest {
@@ -200,6 +203,32 @@ class GeoIndexTest {
                                 .distance())
                         .toList())
                 .isSorted();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"s", "p"})
+    void scansTheSmallerOfTwoAreas(String field) {
+        MemorySource source = new MemorySource(
+                IntStream.range(0, 400)
+                        .mapToObj(i -> {
+                            String place = "[" + i % 20 / 2.0 + ", " + i / 20 / 2.0 + "]";
+                            return doc("{_id: " + i + ", k: 1, s: " + place + ", p: " + place + "}");
+                        })
+                        .toList(),
+                List.of(SPHERE, PLANE));
+        for (int center = 1; center < 9; center++) {
+            String large = "{" + field + ": {$geoWithin: {$centerSphere: [[5, 5], 0.2]}}}";
+            String small = "{" + field + ": {$geoWithin: {$centerSphere: [[" + center + ", 3], 0.001]}}}";
+            for (String both : List.of(large + ", " + small, small + ", " + large)) {
+                Filter filter = FilterParser.parse(doc("{k: 1, $and: [" + both + "]}"));
+                PlanNode plan =
+                        Planner.plan(FindQuery.of(filter), source.indexes(), Optional.empty(), QueryLimits.DEFAULT);
+                try (Execution execution = Execution.open(plan, source, CONTEXT)) {
+                    assertThat(execution.documents().toList()).hasSize(1);
+                    assertThat(execution.counters().docsExamined()).as(both).isEqualTo(1);
+                }
+            }
+        }
     }
 
     private static List<RawDocument> scanned(List<RawDocument> documents, Filter filter) {
