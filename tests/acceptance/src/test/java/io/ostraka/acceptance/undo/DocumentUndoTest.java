@@ -114,6 +114,24 @@ class DocumentUndoTest {
     }
 
     @Test
+    void listsUpToAGivenTime() {
+        db.insert("c", "{_id: 1}");
+        UndoRun scope = new UndoRun(uri, "--ns", db.name())
+                .with("--since", Instant.now().minusSeconds(30));
+        String listing = scope.succeeds();
+        Matcher listed =
+                Pattern.compile("insert \\S+, 1 document .* --until (\\S+)").matcher(listing);
+        assertThat(listed.find()).as(listing).isTrue();
+        db.delete("c", "{_id: 1}");
+
+        assertThat(scope.with("--until", listed.group(1)).succeeds())
+                .contains("insert " + db.name())
+                .doesNotContain("delete " + db.name());
+        assertThat(scope.with("--until", Instant.now().minusSeconds(60)).exitsWith(1))
+                .contains("--until is before --since");
+    }
+
+    @Test
     void undoesTheListedWriteAndKeepsLaterOnes() {
         db.shardByTenant("c", 5);
         db.insert("c", 60, i -> "{_id: " + i + ", tenant: " + i % 3 * 3 + ", price: " + i + "}");

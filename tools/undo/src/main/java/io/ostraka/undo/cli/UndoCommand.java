@@ -63,7 +63,7 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
         Scope scope = options.scope();
         // A listing restores nothing, so it needs no directory.
         try (BackupSource backup = backup(deployment, Path.of(""))) {
-            new MomentFinder(deployment, scope, output)
+            new MomentFinder(deployment, scope, Optional.ofNullable(options.until), output)
                     .list(Optional.ofNullable(options.since), backup == null ? List.of() : backup.operations());
             sources(deployment, backup).forEach(source -> output.result(source.reach()));
         }

@@ -35,12 +35,12 @@ import picocli.CommandLine.Option;
         sortOptions = false,
         usageHelpWidth = 110,
         customSynopsis = {
-            "ostraka undo --uri URI --ns NAME [--filter JSON] [--since T]",
+            "ostraka undo --uri URI --ns NAME [--filter JSON] [--since T] [--until T]",
             "       ostraka undo --uri URI --ns NAME [--filter JSON] --time T [--until T] [--apply | --into NAME]",
             "       ostraka undo --uri URI --revert DIR [--apply]"
         },
         description =
-                "%nUndoes mistaken writes and drops while the deployment keeps running. Without --time, it lists recent DDL operations and large writes. Without --apply or --into, it only reports.%n",
+                "%nUndoes mistaken writes and drops while the deployment keeps running. Without --time, it lists recent DDL operations and writes. Without --apply or --into, it only reports.%n",
         footer = "%nThe exit code is 3 if some documents or indexes were not restored.")
 @NullMarked
 final class UndoOptions {
@@ -64,7 +64,7 @@ final class UndoOptions {
     @Nullable
     RawDocument filter;
 
-    @Option(names = "--since", paramLabel = "T", description = "List from this time (default: an hour ago).")
+    @Option(names = "--since", paramLabel = "T", description = "List from this time (default: the last hour).")
     @Nullable
     RequestedTime since;
 
@@ -80,7 +80,7 @@ final class UndoOptions {
             names = "--until",
             paramLabel = "T",
             description =
-                    "Undo only the changes up to this time, and keep the documents that were written again since.")
+                    "Undo only the changes up to this time, and keep the documents that were written again since. Without --time, list up to this time.")
     @Nullable
     RequestedTime until;
 
@@ -179,7 +179,7 @@ final class UndoOptions {
                         ? excluded(
                                 given,
                                 "%s needs --time",
-                                "--until --apply --into --dir --fixed-shard-keys --unique-ids --bypassDocumentValidation --rate-limit")
+                                "--apply --into --dir --fixed-shard-keys --unique-ids --bypassDocumentValidation --rate-limit")
                         : excluded(given, "--time excludes %s", "--since"))
                 .or(() -> backup == null
                         ? excluded(given, "%s needs --backup", "--foreign-backup --endpoint --encryptionKeyFile")

@@ -18,6 +18,7 @@ import io.ostraka.sync.client.Output;
 import io.ostraka.undo.source.Bisection;
 import io.ostraka.undo.source.Deployment;
 import io.ostraka.undo.source.Scope;
+import io.ostraka.undo.source.UndoException;
 import java.time.Duration;
 import java.time.Instant;
 import java.util.ArrayList;
@@ -30,6 +31,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
+import java.util.TreeMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -43,8 +45,8 @@ import org.jspecify.annotations.Nullable;
 public final class MomentFinder {
     private static final Duration DEFAULT_PERIOD = Duration.ofHours(1);
 
-    /** The latest DDL operations and the largest writes are kept, and of equal writes the latest. */
-    private static final int MAX_OF_EACH = 30;
+    /** The latest DDL operations and the largest writes of each kind are kept, and of equal writes the latest. */
+    private static final int MAX_OF_EACH = 20;
 
     private static final List<String> WRITES = List.of("insert", "update", "replace", "delete");
 
@@ -53,35 +55,44 @@ public final class MomentFinder {
     private final Output output;
     private final Map<List<String>, Bursts> bursts = new HashMap<>();
     private final Queue<Moment> operations = new PriorityQueue<>(Comparator.comparing(Moment::first));
-    private final Queue<Moment> writes =
-            new PriorityQueue<>(Comparator.comparingLong(Moment::count).thenComparing(Moment::first));
+    private final Map<String, Queue<Moment>> writes = new TreeMap<>();
+    private final BsonTimestamp end;
     private boolean truncated;
 
-    public MomentFinder(Deployment deployment, Scope scope, Output output) {
+    public MomentFinder(Deployment deployment, Scope scope, Optional<RequestedTime> until, Output output) {
         this.deployment = deployment;
         this.scope = scope;
         this.output = output;
+        end = until.map(deployment::clusterTime)
+                .filter(time -> time.compareTo(deployment.now()) < 0)
+                .orElseGet(deployment::now);
+        Comparator<Moment> bySize = Comparator.comparingLong(Moment::count).thenComparing(Moment::first);
+        WRITES.forEach(kind -> writes.put(kind, new PriorityQueue<>(bySize)));
     }
 
     /** {@code archived} are a backup's operations, of which those before the change stream's start are listed too. */
     public void list(Optional<RequestedTime> since, List<DdlOperation> archived) {
         BsonTimestamp wanted = since.map(deployment::clusterTime)
-                .orElseGet(() -> deployment
-                        .encoding()
-                        .first(deployment.encoding().wallMillis(deployment.now()) - DEFAULT_PERIOD.toMillis()));
+                .orElseGet(() ->
+                        deployment.encoding().first(deployment.encoding().wallMillis(end) - DEFAULT_PERIOD.toMillis()));
+        if (wanted.compareTo(end) > 0 && end.compareTo(deployment.now()) < 0) {
+            throw new UndoException("--until is before --since.");
+        }
         BsonTimestamp start = isInOplog(wanted)
                 ? wanted
                 : Bisection.first(wanted, deployment.now(), Bisection.COARSE, this::isInOplog);
         scope.databases().forEach(database -> read(database, start));
         bursts.values().forEach(Bursts::finish);
         archived.stream()
-                .filter(each -> each.event().orElse(each.start()).compareTo(start) < 0)
+                .filter(each -> each.event().orElse(each.start()).compareTo(start) < 0
+                        && each.start().compareTo(end) <= 0)
                 .forEach(each ->
                         keep(operations, new Moment(each.command(), each.namespace(), each.start(), each.start(), 0)));
 
         output.result("DDL operations and the largest writes since " + deployment.describe(start)
                 + (start.equals(wanted) ? ":" : ", where the oplog starts:"));
-        List<Moment> all = Stream.concat(operations.stream(), writes.stream())
+        List<Moment> all = Stream.concat(
+                        operations.stream(), writes.values().stream().flatMap(Queue::stream))
                 .sorted(Comparator.comparing(Moment::first))
                 .toList();
         int width = all.stream()
@@ -102,7 +113,7 @@ public final class MomentFinder {
             output.result(
                     all.isEmpty()
                             ? "  None. --since looks further back."
-                            : "Older operations and smaller writes are omitted. Narrow the scope, or use --since.");
+                            : "Older operations and smaller writes are omitted. Narrow the scope, or use --since and --until.");
         }
     }
 
@@ -155,7 +166,7 @@ public final class MomentFinder {
         }
     }
 
-    /** Reads up to the present. Returns a resume token if a {@code dropDatabase} ended the stream before that. */
+    /** Reads up to the end. Returns a resume token if a {@code dropDatabase} ended the stream before that. */
     private Optional<BsonDocument> read(ChangeStreamIterable<BsonDocument> stream) {
         try (var events = stream.cursor()) {
             while (true) {
@@ -165,13 +176,16 @@ public final class MomentFinder {
                 if (event != null && event.getOperationType() == OperationType.INVALIDATE) {
                     return Optional.of(event.getResumeToken());
                 }
-                Optional.ofNullable(event).ifPresent(this::add);
+                if (event != null
+                        && Objects.requireNonNull(event.getClusterTime()).compareTo(end) <= 0) {
+                    add(event);
+                }
                 BsonTimestamp reached = new BsonTimestamp(
                         token == null
                                 ? 0
                                 : ResumeToken.of(RawDocument.of(token)).time());
                 // More events can share the time of this one.
-                if (reached.compareTo(deployment.now()) >= (event == null ? 0 : 1)) {
+                if (reached.compareTo(end) >= (event == null ? 0 : 1)) {
                     return Optional.empty();
                 }
                 output.status(() -> "Reading the changes of " + deployment.describe(reached));
@@ -187,7 +201,9 @@ public final class MomentFinder {
         if (WRITES.contains(operation) && scope.includes(namespace)) {
             bursts.computeIfAbsent(
                             List.of(operation, namespace),
-                            _ -> new Bursts(deployment.encoding(), run -> keep(writes, run)))
+                            _ -> new Bursts(
+                                    deployment.encoding(),
+                                    run -> keep(Objects.requireNonNull(writes.get(operation)), run)))
                     .add(new Moment(operation, namespace, time, time, 1));
         } else if (scope.isAffectedBy(namespace) || scope.includes(target)) {
             keep(

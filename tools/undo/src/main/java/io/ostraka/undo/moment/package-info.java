@@ -1,2 +1,2 @@
-/** Lists the DDL operations and large writes in a scope. */
+/** Lists the DDL operations and largest writes in a scope. */
 package io.ostraka.undo.moment;
