@@ -22,7 +22,7 @@ public final class Main {
 
               cluster   Start a complete sharded cluster in one process
               demo      Start a cluster with the web console and a sample workload
-              mongod    Start a standalone server, a shard (--shardsvr) or a config server (--configsvr)
+              mongod    Start a replica set member, a shard (--shardsvr) or a config server (--configsvr)
               mongos    Start a router (--configdb SET/HOST:PORT)
               backup    Back up a running cluster or replica set, or verify a backup
               restore   Restore a backup into new data directories
