@@ -100,6 +100,17 @@ final class ShardedEvents {
         }
     }
 
+    /** Finds events in a small scratch collection, so that the client's JVM and the servers' have compiled that code. */
+    void rehearseFinds(int seconds) {
+        ShardedEvents scratch = new ShardedEvents(cluster, "scratch", 20, keyAndLayout);
+        scratch.create();
+        for (long first = 0; first < scratch.count; first += Events.BATCH) {
+            scratch.insertBatch(first);
+        }
+        var _ = Clients.run(8, seconds, 1, scratch::find);
+        scratch.events.drop();
+    }
+
     private static BsonDocument withTenant(long number, BsonDocument event) {
         return number % LARGE_TENANT_INTERVAL == 0 ? event.append("tenant", new BsonInt32(LARGE_TENANT)) : event;
     }

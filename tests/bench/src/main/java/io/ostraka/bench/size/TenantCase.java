@@ -44,6 +44,7 @@ final class TenantCase {
     }
 
     private Map<String, Double> measure() throws IOException {
+        events.rehearseFinds(cluster.settings.warmUp());
         events.insertAll();
         try (PageCacheEvictor _ = cluster.evictPages()) {
             measureClients("Find by key, right after the load", FIND_SECONDS, events::find);
