@@ -1,6 +1,7 @@
 # What MongoDB's manual names and is not here is refused with its reason.
 given things
   { _id: 1 }
+differs Search
 when { aggregate: "things", pipeline: [{ $searchMeta: { text: { query: "a", path: "b" } } }], cursor: {} }
 fails IndexNotFound
 differs Features of later versions
