@@ -75,6 +75,8 @@ final class StoreOptions {
                 .setIndexType(IndexType.kTwoLevelIndexSearch)
                 .setPartitionFilters(true)
                 .setPinTopLevelIndexAndFilter(true)
+                // Keys that differ only at their end enter the pinned top level whole, unless it is prefix-compressed.
+                .setIndexBlockRestartInterval(16)
                 .setBlockSize(
                         switch (family) {
                             case RECORDS -> limits.option(RocksOption.BLOCK_SIZE);
@@ -123,6 +125,9 @@ final class StoreOptions {
         Properties text = new Properties();
         text.setProperty("bottommost_file_compaction_delay", Integer.toString(Integer.MAX_VALUE));
         text.setProperty("bottommost_compression_opts", lastLevelCompression);
+        // A compaction holds the index of its output file in memory. Long, equal keys compress so well that the index
+        // would reach gigabytes if only the data blocks counted toward the size of the file.
+        text.setProperty("target_file_size_is_upper_bound", "true");
         return Objects.requireNonNull(ColumnFamilyOptions.getColumnFamilyOptionsFromProps(text));
     }
 }
