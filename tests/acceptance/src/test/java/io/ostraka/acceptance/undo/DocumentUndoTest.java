@@ -114,6 +114,19 @@ class DocumentUndoTest {
     }
 
     @Test
+    void largerInsertsDoNotHideADeleteInTheListing() {
+        for (int i = 0; i < 21; i++) {
+            db.insert("c" + i, "{_id: 1}, {_id: 2}");
+        }
+        db.delete("c0", "{_id: 1}");
+
+        assertThat(new UndoRun(uri, "--ns", db.name())
+                        .with("--since", Instant.now().minusSeconds(60))
+                        .succeeds())
+                .contains("delete " + db.name() + ".c0, 1 document", "smaller writes are omitted");
+    }
+
+    @Test
     void listsUpToAGivenTime() {
         db.insert("c", "{_id: 1}");
         UndoRun scope = new UndoRun(uri, "--ns", db.name())
