@@ -17,7 +17,7 @@ case "${1:-}" in
     shift
     excluded=reference
     allow_skipped=false
-    selection=(-Pecosystem -Dtest.jit=4)
+    selection=(-Pbench -Pecosystem -Dtest.jit=4)
     while :; do
       case "${1:-}" in
         --allow-skipped) allow_skipped=true; shift ;;
@@ -28,6 +28,7 @@ case "${1:-}" in
           [ -s "$classes" ] || usage "--part needs the number of a part in build-support/long-parts.txt."
           # The default suite runs the code checks. In a part, the optimizing compiler costs more than it saves.
           selection=(-Dquick -Dostraka.part="$2" -Dsurefire.includesFile="$classes")
+          if grep -q /bench/ "$classes"; then selection+=(-Pbench); fi
           if grep -q /ecosystem/ "$classes"; then selection+=(-Pecosystem); fi
           shift 2 ;;
         *) break ;;

@@ -6,9 +6,12 @@ import java.io.StringReader;
 import java.util.List;
 import javax.xml.xpath.XPathExpressionException;
 import javax.xml.xpath.XPathFactory;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.xml.sax.InputSource;
 
+/** Only the long suite builds this module. */
+@Tag("long")
 class FigureReportTest {
     private final FigureReport report = new FigureReport(
             "One run",
