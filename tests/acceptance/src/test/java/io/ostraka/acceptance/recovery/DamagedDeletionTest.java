@@ -118,7 +118,7 @@ class DamagedDeletionTest {
             collection(node, namespace).insertMany(documents);
         }
         node.admin().run("{fsync: 1}");
-        node = members.restart(node); // Empties the caches.
+        node = members.restartWithEmptyCaches(node);
         ReplicaSets.awaitPrimary(node.client());
         for (Path table : Directories.list(node.directory().resolve("db"), ".*sst")) {
             try (FileChannel file = FileChannel.open(table, StandardOpenOption.WRITE)) {

@@ -217,7 +217,7 @@ class DamagedPrimaryTest {
                             .append("zone", "z"));
                 }
                 config.admin().run("{fsync: 1}");
-                Node primary = members.restart(config); // Empties the caches.
+                Node primary = members.restartWithEmptyCaches(config);
                 ReplicaSets.awaitPrimary(primary.client());
                 DamagedRecipientTest.damage(primary, bounds.get(101).get("padding", byte[].class));
 
@@ -246,7 +246,7 @@ class DamagedPrimaryTest {
             List<Document> documents = LocalMembers.documents(1, 100, 5_000);
             ReplicaSets.data(nodes.getFirst().client()).insertMany(documents);
             nodes.getFirst().admin().run("{fsync: 1}");
-            Node primary = members.restart(nodes.getFirst()); // Empties the caches.
+            Node primary = members.restartWithEmptyCaches(nodes.getFirst());
             ReplicaSets.awaitPrimary(primary.client());
             DamagedRecipientTest.damage(primary, documents.get(50).get("padding", byte[].class));
 

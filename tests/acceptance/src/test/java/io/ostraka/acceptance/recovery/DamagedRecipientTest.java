@@ -44,7 +44,7 @@ class DamagedRecipientTest {
             // The recipient must read its own document with this _id.
             collection.insertOne(Document.parse("{_id: 50, k: 1}"));
             recipient.admin().run("{fsync: 1}");
-            recipient = members.restart(recipient); // Empties the caches.
+            recipient = members.restartWithEmptyCaches(recipient);
             ReplicaSets.awaitPrimary(recipient.client());
             damage(recipient, documents.get(50).get("padding", byte[].class));
 

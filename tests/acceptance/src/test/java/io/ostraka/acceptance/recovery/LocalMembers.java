@@ -30,7 +30,7 @@ import org.bson.Document;
 
 /** Members in this JVM whose directories a test copies and damages. */
 final class LocalMembers implements AutoCloseable {
-    private final StorageResources resources;
+    private final List<StorageResources> resources = new ArrayList<>();
     private final List<Node> started = new ArrayList<>();
 
     LocalMembers() {
@@ -38,7 +38,7 @@ final class LocalMembers implements AutoCloseable {
     }
 
     LocalMembers(StorageLimits limits) {
-        resources = StorageResources.open(limits);
+        resources.add(StorageResources.open(limits));
     }
 
     record Node(MemberProcess process, MongoClient client) implements AutoCloseable {
@@ -74,7 +74,7 @@ final class LocalMembers implements AutoCloseable {
     }
 
     Node start(MemberProcess.Kind kind, Path directory, int port, String replicaSet) {
-        return add(InProcess.start(kind, directory, replicaSet, port, resources, 0));
+        return add(InProcess.start(kind, directory, replicaSet, port, resources.getLast(), 0));
     }
 
     /** Starts a server without {@code --replSet}. */
@@ -86,7 +86,7 @@ final class LocalMembers implements AutoCloseable {
                         directory,
                         StandaloneMode.DEFAULT_SET,
                         false,
-                        resources,
+                        resources.getLast(),
                         OplogTruncator.Limits.DEFAULT,
                         0,
                         Balancer.Limits.DEFAULT)));
@@ -104,6 +104,12 @@ final class LocalMembers implements AutoCloseable {
                 node.process().settings().kind(),
                 node.directory(),
                 node.process().port());
+    }
+
+    /** A plain restart can find its blocks again in the cache, which the members share. */
+    Node restartWithEmptyCaches(Node node) {
+        resources.add(StorageResources.open(resources.getFirst().limits()));
+        return restart(node);
     }
 
     /** Starts a replica set in which only the first member can become primary. */
@@ -181,6 +187,6 @@ final class LocalMembers implements AutoCloseable {
     @Override
     public void close() {
         started.forEach(Node::close);
-        resources.close();
+        resources.forEach(StorageResources::close);
     }
 }
