@@ -20,8 +20,10 @@ public record ShardLoad(
     /** The requests that a second participant adds to a write: its statement and the two-phase commit. */
     public static final int DISTRIBUTED_WRITE_REQUESTS = 4;
 
+    /** The lower of the two shares of inserts that are tried if the workload shows none. */
+    public static final double MIN_ASSUMED_SHARE = 0.2;
+
     private static final double MIN_LOGGED_SHARE = 0.05;
-    private static final double MIN_ASSUMED_SHARE = 0.2;
     private static final double ROUNDING = 1e-9;
 
     /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */

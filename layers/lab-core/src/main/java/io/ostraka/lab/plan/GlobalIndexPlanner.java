@@ -130,7 +130,10 @@ final class GlobalIndexPlanner {
         long changes = queries.stream()
                 .filter(query -> query.isDelete() || paths.stream().anyMatch(query::modifies))
                 .count();
-        double writes = load.insertShare() + queryShare * changes / Math.max(1, queries.size());
+        // An assumed share of inserts differs between keys, even by sampling noise, but an index costs all the same.
+        double inserts =
+                analysis.data().inserts() == 0 && !queries.isEmpty() ? ShardLoad.MIN_ASSUMED_SHARE : load.insertShare();
+        double writes = inserts + (1 - inserts) * changes / Math.max(1, queries.size());
         return new LookupIndex(
                 key.getFirstKey(),
                 served,

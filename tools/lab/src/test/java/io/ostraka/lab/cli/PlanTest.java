@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.IntFunction;
@@ -69,6 +70,32 @@ class PlanTest {
                 .filter(each -> each.get("namespace").equals("shop." + name))
                 .findFirst()
                 .orElseThrow();
+    }
+
+    @Test
+    void samplingNoiseDoesNotChangeTheCostOfAGlobalIndex(@TempDir Path dump) throws IOException {
+        Files.writeString(
+                dump.resolve("users.metadata.json"), "{indexes: [{key: {email: 1}, name: 'e', unique: true}]}");
+        for (int seed = 0; seed < 12; seed++) {
+            List<Integer> ids = IntStream.range(0, DOCUMENTS).boxed().toList();
+            int first = seed * DOCUMENTS;
+            Files.write(
+                    dump.resolve("users.json"),
+                    ids.stream()
+                            .map(i -> "{_id: " + (first + i) + ", email: '" + i + "@example.com'}")
+                            .toList());
+            Path log = Files.write(
+                    dump.resolve("app.log"),
+                    ids.stream()
+                            .map(i -> "{find: 'users', filter: {_id: " + (first + i) + "}}")
+                            .toList());
+            LabRun run = LabRun.of(
+                    "--database=shop", "--dump", dump, "--queries", log, "--shards=3", "--target=ostraka", "--json");
+            assertThat(collection(run, "users"))
+                    .as("seed %d", seed)
+                    .containsEntry("key", new Document("_id", "hashed"))
+                    .containsEntry("globalUniqueIndexes", true);
+        }
     }
 
     @Test
