@@ -130,7 +130,7 @@ final class GlobalIndexPlanner {
         long changes = queries.stream()
                 .filter(query -> query.isDelete() || paths.stream().anyMatch(query::modifies))
                 .count();
-        // An assumed share of inserts differs between keys, even by sampling noise, but an index costs all the same.
+        // Sampling noise can change the share of inserts assumed for a key, so all keys use one share for this cost.
         double inserts =
                 analysis.data().inserts() == 0 && !queries.isEmpty() ? ShardLoad.MIN_ASSUMED_SHARE : load.insertShare();
         double writes = inserts + (1 - inserts) * changes / Math.max(1, queries.size());
