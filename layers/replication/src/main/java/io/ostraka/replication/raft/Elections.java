@@ -9,6 +9,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.Supplier;
 import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.proto.RaftProtos.TermIndexProto;
+import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
@@ -101,19 +102,23 @@ public final class Elections {
      * frozen or has not caught up. Unlike {@link #transfer}, this also works during a membership change.
      */
     public boolean nominate(RaftMember successor) throws IOException {
-        RaftServer.Division self = division.get();
-        TermIndex last = LastEntry.of(self);
+        TermIndex last = LastEntry.of(division.get());
         return last != null
                 && isInterimLeader()
-                && self.getRaftServer()
-                        .getServerRpc()
-                        .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
-                                .setServerRequest(RaftMessages.header(
-                                        self.getMemberId().getGroupId(), self.getId(), successor.peerId()))
-                                .setLeaderLastEntry(last.toProto())
-                                .build())
-                        .getServerReply()
-                        .getSuccess();
+                && requestElection(successor.peerId(), last.getTerm(), last.getIndex());
+    }
+
+    /** Requests a follower to start an election if its log reaches an entry, and returns whether it has started one. */
+    boolean requestElection(RaftPeerId successor, long term, long index) throws IOException {
+        RaftServer.Division self = division.get();
+        return self.getRaftServer()
+                .getServerRpc()
+                .startLeaderElection(StartLeaderElectionRequestProto.newBuilder()
+                        .setServerRequest(RaftMessages.header(self.getMemberId().getGroupId(), self.getId(), successor))
+                        .setLeaderLastEntry(TermIndex.valueOf(term, index).toProto())
+                        .build())
+                .getServerReply()
+                .getSuccess();
     }
 
     /** Starts an election without a pre-vote, as if the last leader had handed over. Does nothing once its term has ended. */

@@ -97,6 +97,7 @@ final class EntryApplier extends BaseStateMachine {
         division = server.getDivision(group);
         files.term().install(storage);
         checkpoints.base().init(storage);
+        files.directory().syncAll();
         getLifeCycle().startAndTransition(this::begin, IOException.class);
     }
 
@@ -137,11 +138,26 @@ final class EntryApplier extends BaseStateMachine {
             readAhead.applied(logged.getIndex(), division);
         }
         bytesSinceTruncation += data.size();
-        if (partial.isEmpty() && events.applied(bytesSinceTruncation, logged.getIndex() - truncationIndex)) {
-            bytesSinceTruncation = 0;
-            truncationIndex = logged.getIndex();
-        }
+        truncateIfDue(logged.getIndex());
         return CompletableFuture.completedFuture(Message.EMPTY);
+    }
+
+    private void truncateIfDue(long index) {
+        if (partial.isEmpty() && events.applied(bytesSinceTruncation, index - truncationIndex)) {
+            bytesSinceTruncation = 0;
+            truncationIndex = index;
+        }
+    }
+
+    /** Ratis calls this before each sync of its log, and fails the log if it fails. */
+    @Override
+    public CompletableFuture<Void> flush(long index) {
+        try {
+            files.directory().syncNewSegment();
+            return CompletableFuture.completedFuture(null);
+        } catch (IOException e) {
+            return CompletableFuture.failedFuture(e);
+        }
     }
 
     /** After a restart, the log repeats entries that the store already contains. They are skipped, and need no reads. */
@@ -218,6 +234,7 @@ final class EntryApplier extends BaseStateMachine {
             super.notifyTermIndexUpdated(term, index);
             reached(term);
             recordReplayPoint();
+            truncateIfDue(index);
         }
     }
 

@@ -65,6 +65,12 @@ final class EntrySender {
         List<LogEntryProto> entries = read(first);
         var request = appender.getLeaderState()
                 .newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
+        if (previous == null) {
+            // Without a previous entry, Ratis lets the follower commit one entry more than it has compared.
+            request = request.toBuilder()
+                    .setLeaderCommit(Math.min(request.getLeaderCommit(), first + entries.size() - 1))
+                    .build();
+        }
         // After a step-down, the log can hold another leader's entries.
         if (appender.isRunning()) {
             long end = first + entries.size();
@@ -113,7 +119,7 @@ final class EntrySender {
         appender.recordReply(
                 reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS || reply.getNextIndex() != first);
         if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-            // An empty request does not wait for a sync, but committed entries are synced.
+            // Up to release 0.5.0, an empty request does not wait for a sync.
             follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
             appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
         }

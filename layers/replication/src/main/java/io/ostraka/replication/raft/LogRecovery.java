@@ -6,11 +6,9 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import java.io.IOException;
-import java.nio.channels.FileChannel;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
-import java.nio.file.StandardOpenOption;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -46,10 +44,13 @@ final class LogRecovery {
      */
     static long run(Path group, UUID incarnation, ReplicatedState state) throws IOException {
         removeIncompleteFiles(group);
+        LogDirectory.recoverTruncation(group);
         Optional<LogBase> base = LogBase.newest(group);
         long baseIndex = base.map(found -> found.at().getIndex()).orElse(-1L);
-        Log log = inspect(group, baseIndex);
         LogPosition applied = state.applied();
+        long appliedIndex =
+                Math.max(requiredIndex(applied, incarnation), requiredIndex(state.highestApplied(), incarnation));
+        Log log = inspect(group, baseIndex, Math.max(baseIndex, appliedIndex));
         boolean sameGroup = applied.incarnation().equals(incarnation);
         if (!sameGroup
                 && applied.index() > 0
@@ -115,18 +116,18 @@ final class LogRecovery {
      * The state of a log before its repair.
      *
      * @param lastIndex the last index of the log or its base
-     * @param torn the valid length of each segment that ends with an incomplete entry
+     * @param open the contents of the segment that was being written
      * @param obsolete the segments before the base that are not kept
      */
-    private record Log(long lastIndex, Map<Path, Integer> torn, List<Path> obsolete) {}
+    private record Log(long lastIndex, Map<SegmentFile, SegmentFile.Contents> open, List<Path> obsolete) {}
 
     /** Checks that the log continues its base without a gap. Changes nothing. */
-    private static Log inspect(Path group, long baseIndex) throws IOException {
+    private static Log inspect(Path group, long baseIndex, long syncedIndex) throws IOException {
         List<SegmentFile> segments = SegmentFile.list(group);
         int obsolete = countExcess(segments, baseIndex);
         List<Path> seen = new ArrayList<>(
                 segments.stream().limit(obsolete).map(SegmentFile::path).toList());
-        Map<Path, Integer> torn = new HashMap<>();
+        Map<SegmentFile, SegmentFile.Contents> open = new HashMap<>();
         long last = -1;
         for (SegmentFile segment : segments.subList(obsolete, segments.size())) {
             if (segment.first() > last + 1) {
@@ -139,15 +140,15 @@ final class LogRecovery {
                 obsolete = seen.size();
             }
             // Ratis would delete an emptied segment and then wait for its entries forever.
-            SegmentFile.Contents contents = segment.scan();
+            SegmentFile.Contents contents = segment.scan(syncedIndex, _ -> {});
             segment.checkComplete(contents);
             last = contents.lastIndex();
-            if (contents.torn()) {
-                torn.put(segment.path(), contents.validBytes());
+            if (segment.last().isEmpty()) {
+                open.put(segment, contents);
             }
             seen.add(segment.path());
         }
-        return new Log(Math.max(last, baseIndex), torn, last < baseIndex ? seen : seen.subList(0, obsolete));
+        return new Log(Math.max(last, baseIndex), open, last < baseIndex ? seen : seen.subList(0, obsolete));
     }
 
     /** Returns how many of the oldest segments are deleted unread. */
@@ -164,16 +165,15 @@ final class LogRecovery {
     }
 
     private static void repair(Log log) throws IOException {
-        for (var segment : log.torn().entrySet()) {
-            LogEvent.log(
-                    LOG.atWarn(),
-                    20_000_024,
-                    "{path} ends with invalid data. If the file was damaged rather than torn by a crash, this member may have lost any number of entries at its end",
-                    segment.getKey());
-            try (FileChannel file = FileChannel.open(segment.getKey(), StandardOpenOption.WRITE)) {
-                file.truncate(segment.getValue());
-                file.force(true);
+        for (var segment : log.open().entrySet()) {
+            if (segment.getValue().torn()) {
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_000_024,
+                        "{path} ends with invalid data. If the file was damaged rather than torn by a crash, this member may have lost any number of entries at its end",
+                        segment.getKey().path());
             }
+            segment.getKey().rewrite(segment.getValue());
         }
         for (Path segment : log.obsolete()) {
             Files.delete(segment);

@@ -27,7 +27,8 @@ public final class LogReplay {
         // The first parts of a batch can precede the store's position, but never a checkpoint.
         for (SegmentFile segment : SegmentFile.list(group)) {
             if (segment.last().orElse(Long.MAX_VALUE) > checkpointIndex) {
-                SegmentFile.Contents contents = segment.scan(bytes -> apply(parse(bytes), incarnation, partial, state));
+                SegmentFile.Contents contents =
+                        segment.scan(Long.MAX_VALUE, bytes -> apply(parse(bytes), incarnation, partial, state));
                 segment.checkComplete(contents);
             }
         }

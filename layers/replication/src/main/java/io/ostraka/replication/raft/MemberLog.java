@@ -61,7 +61,7 @@ public final class MemberLog {
     }
 
     /**
-     * Raises the commit index to the store's position, whose commit the log may not have recorded before a restart. No checkpoint
+     * Raises the commit index to an applied position, whose commit the log may not have recorded before a restart. No checkpoint
      * can be created until the replay gets there, and a leader may need one to commit anything.
      */
     void markCommitted(LogPosition stored) {

@@ -64,6 +64,7 @@ final class PipelinedAppender implements LogAppender {
     @Override
     public void start() {
         context.election().add(follower.getId(), delay);
+        context.appenders().add(this);
         Thread.Builder threads =
                 Thread.ofPlatform().group(getServer().getThreadGroup()).daemon();
         threads.name("raft-append-" + follower.getId()).start(this::run);
@@ -83,6 +84,7 @@ final class PipelinedAppender implements LogAppender {
     public CompletableFuture<?> stopAsync() {
         stopped.countDown();
         context.election().remove(follower.getId(), delay);
+        context.appenders().remove(this);
         Optional.ofNullable(channel).ifPresent(FollowerChannel::close);
         notifyLogAppender();
         return CompletableFuture.completedFuture(true);

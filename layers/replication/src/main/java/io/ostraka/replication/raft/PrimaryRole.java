@@ -110,13 +110,13 @@ final class PrimaryRole {
         }
         if (ended != null) {
             ended.end();
+            events.notifyWatchers(); // Logging can wait for a stalled disk.
             LogEvent.log(
                     LOG.atInfo(),
                     20_000_029,
                     "Stepped down as primary of {replicaSet} after term {term}",
                     settings.name(),
                     ended.term());
-            events.notifyWatchers();
         }
     }
 }

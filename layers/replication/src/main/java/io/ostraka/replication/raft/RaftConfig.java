@@ -43,6 +43,7 @@ final class RaftConfig {
                 properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
         // A laptop's sleep or a long pause of the JVM must not end the server.
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
+        // It would append on another thread. DurabilityGate makes a repeated request wait instead.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(limits.segmentBytes()));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
@@ -50,7 +51,8 @@ final class RaftConfig {
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);
-        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("16MB"));
+        // Above the bytes in flight: on a full queue, a leader would wait for its disk while it holds Ratis's locks.
+        RaftServerConfigKeys.Log.setQueueByteLimit(properties, SizeInBytes.valueOf("32MB"));
         // Writes may wait for a new member once it votes. The default gap of 1,000 entries can be a gigabyte.
         RaftServerConfigKeys.setStagingCatchupGap(properties, 32);
         RaftServerConfigKeys.setStagingTimeout(properties, millis(CHECKPOINT_CHUNK_TIMEOUT_MILLIS));

@@ -4,6 +4,8 @@ import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.replication.ReplicatedState;
+import java.util.Set;
+import org.apache.ratis.server.leader.LogAppender;
 import org.jspecify.annotations.NullMarked;
 
 /** What the classes that Ratis instantiates need from their group. */
@@ -19,6 +21,9 @@ record RaftContext(
         LogRetention retention,
         IncomingCheckpoint incoming,
         RaftFiles files,
+        DurabilityGate gate,
+        StallDetector stall,
+        Set<LogAppender> appenders,
         Checkpoints checkpoints,
         ReplicatedState state,
         BackgroundScheduler background) {}

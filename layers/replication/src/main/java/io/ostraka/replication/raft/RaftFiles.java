@@ -22,6 +22,7 @@ public final class RaftFiles {
     private final ReplicatedState state;
     private final LogRetention retention;
     private final TermFile term;
+    private final LogDirectory directory;
     private volatile boolean locked;
     private int writers;
 
@@ -44,7 +45,12 @@ public final class RaftFiles {
         this.state = state;
         this.retention = retention;
         term = new TermFile(group);
+        directory = new LogDirectory(group);
         checkpointRejectedNanos = clock.nanos() - REFUSAL_NANOS;
+    }
+
+    LogDirectory directory() {
+        return directory;
     }
 
     TermFile term() {

@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.SHUTDOWN_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.time.Clock;
@@ -20,12 +21,12 @@ import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.patch.CacheEviction;
 import io.ostraka.replication.raft.patch.RatisInternals;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -103,6 +104,9 @@ public final class RaftGroup implements ReplicaGroup {
     private final ElectionTimeout election;
     private final LeaderMonitor monitor;
     private final RaftRequestHandler requests;
+    private final DurabilityGate gate;
+    private final StallDetector stall = new StallDetector();
+    private final StallMonitor stallMonitor;
     private final RaftServer server;
     private final RaftFiles files;
     private final PrimaryRole primary;
@@ -120,7 +124,7 @@ public final class RaftGroup implements ReplicaGroup {
             throws IOException {
         this.settings = settings;
         this.incarnation = incarnation;
-        Files.createDirectories(settings.folder());
+        Durable.createDirectories(settings.folder());
         Votes votes = new Votes(settings.folder(), incarnation);
         KeptConfiguration configuration = new KeptConfiguration(settings.folder(), incarnation);
         groupId = RaftGroupId.valueOf(incarnation);
@@ -154,8 +158,8 @@ public final class RaftGroup implements ReplicaGroup {
                 readAhead,
                 new Observer());
         election = new ElectionTimeout(settings.times(), settings.clock());
-        Candidacy candidacy =
-                new Candidacy(settings.clock(), settings.times(), files::acceptsEntries, settings.priority());
+        Candidacy candidacy = new Candidacy(settings.clock(), settings.times(), this::canAppend, settings.priority());
+        gate = new DurabilityGate(files, settings.times());
         RaftContext context = new RaftContext(
                 settings.transport(),
                 settings.times(),
@@ -167,6 +171,9 @@ public final class RaftGroup implements ReplicaGroup {
                 retention,
                 incoming,
                 files,
+                gate,
+                stall,
+                ConcurrentHashMap.newKeySet(),
                 checkpoints,
                 settings.state(),
                 settings.background());
@@ -189,7 +196,7 @@ public final class RaftGroup implements ReplicaGroup {
         RatisClient client = new RatisClient(server, groupId);
         monitor = new LeaderMonitor(
                 settings.name(), server, context, settings.electionTimeoutMillis(), events::notifyWatchers);
-        requests = new RaftRequestHandler(server, context, monitor);
+        requests = new RaftRequestHandler(server, context, monitor, new Divergence(settings.folder(), this::fail));
         BatchSubmitter batches = new BatchSubmitter(
                 client,
                 queue,
@@ -200,12 +207,20 @@ public final class RaftGroup implements ReplicaGroup {
         primary = new PrimaryRole(settings, context, batches, events);
         membership = new Membership(this::division, client, election, requests);
         elections = new Elections(this::division, client, candidacy, monitor, requests);
+        stallMonitor = new StallMonitor(settings, this::division, context, elections, primary);
         log = new MemberLog(settings, this::division, checkpoints, applier, files, events);
         submitter = Thread.ofPlatform()
                 .daemon()
                 .name("propose-" + settings.name())
                 .uncaughtExceptionHandler((_, cause) -> fail(cause))
                 .unstarted(batches);
+    }
+
+    /** Whether this member could append and sync an entry as a leader. */
+    private boolean canAppend() {
+        return files.acceptsEntries()
+                && !stall.isStalled()
+                && !files.directory().isTruncating();
     }
 
     private boolean isAlone(List<RaftMember> members) {
@@ -249,6 +264,7 @@ public final class RaftGroup implements ReplicaGroup {
             }
             group.submitter.start();
             group.monitor.start();
+            group.stallMonitor.start();
             return group;
         } catch (IOException | RuntimeException failed) {
             if (group != null) {
@@ -260,9 +276,11 @@ public final class RaftGroup implements ReplicaGroup {
 
     /** Waits until the entries that were committed before the restart are applied, so that reads never go back. */
     private void awaitReplay() {
-        LogPosition stored = settings.state().applied();
-        if (stored.incarnation().equals(incarnation) && !hasEnded()) {
-            log.markCommitted(stored);
+        for (LogPosition applied :
+                List.of(settings.state().applied(), settings.state().highestApplied())) {
+            if (applied.incarnation().equals(incarnation) && !hasEnded()) {
+                log.markCommitted(applied);
+            }
         }
         long known = log.commitIndex();
         boolean interrupted = false;
@@ -408,6 +426,7 @@ public final class RaftGroup implements ReplicaGroup {
     private void fail(Throwable cause) {
         if (!closed && failure == null) {
             failure = cause;
+            gate.close();
             elections.withhold(true);
             primary.end();
             events.notifyWatchers();
@@ -442,6 +461,16 @@ public final class RaftGroup implements ReplicaGroup {
     /** Returns the metrics of Ratis, and the election timeout. */
     public BsonDocument metrics() {
         return RaftMetrics.of(division()).append("electionTimeoutMillis", new BsonInt64(election.millis()));
+    }
+
+    /** Returns for how long the current write to the log has been waiting for the disk, in steps of the heartbeat interval. */
+    public long diskWaitMillis() {
+        return stall.waitingSamples() * settings.times().heartbeat();
+    }
+
+    /** Whether a write to the log has been waiting for so long that this member is unelectable. */
+    public boolean isDiskStalled() {
+        return stall.isStalled();
     }
 
     public Membership membership() {
@@ -482,6 +511,7 @@ public final class RaftGroup implements ReplicaGroup {
         primary.end();
         queue.end();
         monitor.close();
+        stallMonitor.close();
         requests.stopInstalling();
         checkpoints.close();
         readAhead.close();

@@ -1,7 +1,6 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.replication.raft.patch.DemotionGuard;
-import io.ostraka.replication.raft.patch.ElectionTimer;
 import io.ostraka.replication.raft.patch.JointConfiguration;
 import io.ostraka.replication.raft.patch.LastEntry;
 import io.ostraka.replication.raft.patch.OutdatedVoter;
@@ -10,16 +9,11 @@ import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutionException;
-import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.locks.LockSupport;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
-import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteReplyProto;
 import org.apache.ratis.proto.RaftProtos.RequestVoteRequestProto;
@@ -28,11 +22,8 @@ import org.apache.ratis.proto.RaftProtos.StartLeaderElectionRequestProto;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
-import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
-import org.apache.ratis.server.raftlog.LogProtoUtils;
 import org.apache.ratis.thirdparty.com.google.protobuf.AbstractMessage;
 import org.apache.ratis.thirdparty.com.google.protobuf.ByteString;
-import org.apache.ratis.util.IOUtils;
 import org.jspecify.annotations.NullMarked;
 
 /** Passes other members' requests to Ratis, if this member may act on them. Thread-safe. */
@@ -47,23 +38,16 @@ final class RaftRequestHandler {
     private final StalledHandover handover;
     private final DemotionGuard demotion = new DemotionGuard();
 
-    /**
-     * Serializes votes and changes to the log. Ratis releases its own lock between accepting entries and appending them, so
-     * it could acknowledge an entry after voting for a candidate that lacks it. Heartbeats and pre-votes do not wait.
-     */
-    private final Object logOrder = new Object();
-
-    private final Object installing = new Object();
-
-    /** Guarded by {@link #installing}. */
-    private boolean closed;
-
+    private final AppendHandler appends;
+    private final CheckpointHandler checkpoints;
     private volatile Set<UUID> configuredMembers = Set.of();
 
-    RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader) {
+    RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader, Divergence divergence) {
         this.server = server;
         this.context = context;
         this.leader = leader;
+        appends = new AppendHandler(context.gate(), context.files().directory(), divergence);
+        checkpoints = new CheckpointHandler(context.gate(), context.files().directory(), divergence);
         handover = new StalledHandover(context);
         rpc = (MemberRpc) server.getServerRpc();
     }
@@ -112,15 +96,10 @@ final class RaftRequestHandler {
 
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
-        RequestVoteReplyProto reply;
-        if (request.getPreVote()) {
-            reply = decideVote(request);
-        } else {
-            synchronized (logOrder) {
-                reply = decideVote(request);
-            }
-        }
         var division = division(request.getServerRequest());
+        RequestVoteReplyProto reply = request.getPreVote()
+                ? context.gate().withSyncedTerm(() -> decideVote(request))
+                : context.gate().withSyncedLog(division.getRaftLog(), () -> decideVote(request));
         demotion.update(division);
         RaftPeerId candidate = RaftPeerId.valueOf(request.getServerRequest().getRequestorId());
         if (reply.getShouldShutdown()
@@ -190,8 +169,7 @@ final class RaftRequestHandler {
         if (!writable || !context.files().accepts(request.getEntriesList(), applied, committed)) {
             return decline(request);
         }
-        context.files().term().flush();
-        AppendEntriesReplyProto reply = store(request);
+        AppendEntriesReplyProto reply = appends.append(division, request);
         demotion.update(division);
         if (reply.getResult() != AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
             leader.received(request);
@@ -201,40 +179,6 @@ final class RaftRequestHandler {
             context.incoming().entriesStored(request.getLeaderTerm());
         }
         return reply;
-    }
-
-    /** Appends entries and waits for the log. Ratis never completes the writes that are queued when it closes a member. */
-    private AppendEntriesReplyProto store(AppendEntriesRequestProto request) throws IOException {
-        var division = division(request.getServerRequest());
-        var reply = enqueue(division, request);
-        while (true) {
-            try {
-                return reply.get(1, TimeUnit.SECONDS);
-            } catch (TimeoutException e) {
-                if (!division.getInfo().isAlive()) {
-                    throw new IOException("This member closed before it stored the entries", e);
-                }
-            } catch (ExecutionException e) {
-                throw IOUtils.toIOException(e);
-            } catch (InterruptedException e) {
-                Thread.currentThread().interrupt();
-                throw new IOException("Interrupted while storing entries", e);
-            }
-        }
-    }
-
-    private CompletableFuture<AppendEntriesReplyProto> enqueue(
-            RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
-        var protocol = (RaftServerAsynchronousProtocol) division;
-        if (request.getEntriesCount() == 0) {
-            return protocol.appendEntriesAsync(request);
-        }
-        synchronized (logOrder) {
-            if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-                ElectionTimer.prepareForPromotion(division);
-            }
-            return protocol.appendEntriesAsync(request);
-        }
     }
 
     /**
@@ -266,17 +210,9 @@ final class RaftRequestHandler {
             context.incoming().chunkRejected(request.getSnapshotChunk());
             throw new IOException("The disk of this member is full");
         }
-        context.files().term().flush();
-        InstallSnapshotReplyProto reply;
-        synchronized (logOrder) {
-            synchronized (installing) {
-                if (closed) {
-                    throw new IOException("This member is shutting down");
-                }
-                reply = server.installSnapshot(withSafeConfiguration(request));
-            }
-        }
-        demotion.update(division(request.getServerRequest()));
+        var division = division(request.getServerRequest());
+        InstallSnapshotReplyProto reply = checkpoints.install(division, request);
+        demotion.update(division);
         if (reply.getServerReply().getSuccess()) {
             if (request.getSnapshotChunk().getRequestIndex() == 0) {
                 context.incoming().startedIn(request.getLeaderTerm(), request.getSnapshotChunk());
@@ -286,35 +222,9 @@ final class RaftRequestHandler {
         return reply;
     }
 
-    /** Waits for the current checkpoint chunk and rejects later ones, which Ratis could publish after it has closed. */
+    /** Waits for the current checkpoint chunk and rejects later ones. */
     void stopInstalling() {
-        synchronized (installing) {
-            closed = true;
-        }
-    }
-
-    /** Ratis adopts and stores the configuration of every chunk, even of one that it rejects as outdated. */
-    private InstallSnapshotRequestProto withSafeConfiguration(InstallSnapshotRequestProto request) throws IOException {
-        var division = division(request.getServerRequest());
-        var chunk = request.getSnapshotChunk();
-        long index = chunk.getTermIndex().getIndex();
-        LogEntryProto configuration = request.getLastRaftConfigurationLogEntryProto();
-        boolean outdated = request.getLeaderTerm() < division.getInfo().getCurrentTerm()
-                || index <= division.getRaftLog().getLastCommittedIndex();
-        boolean repeated = chunk.getRequestIndex() > 0
-                && !chunk.getDone()
-                && division.getRaftConf().equals(LogProtoUtils.toRaftConfiguration(configuration));
-        var safe = request.toBuilder();
-        if (outdated || repeated) {
-            safe.clearLastRaftConfigurationLogEntryProto();
-        } else if (chunk.getDone()
-                && configuration.getIndex() > index
-                && division.getRaftLog().getTermIndex(index) == null) {
-            // The next append discards all configurations after the checkpoint, which could leave none.
-            // Ratis cannot start if its log has another configuration at the same index.
-            safe.getLastRaftConfigurationLogEntryProtoBuilder().setIndex(index);
-        }
-        return safe.build();
+        checkpoints.close();
     }
 
     private AbstractMessage resume(InstallSnapshotRequestProto request) throws IOException {
@@ -339,8 +249,8 @@ final class RaftRequestHandler {
 
     private StartLeaderElectionReplyProto startElection(StartLeaderElectionRequestProto request) throws IOException {
         leader.forget();
-        synchronized (logOrder) {
-            return server.startLeaderElection(request);
-        }
+        return context.gate()
+                .withSyncedLog(
+                        division(request.getServerRequest()).getRaftLog(), () -> server.startLeaderElection(request));
     }
 }

@@ -1,11 +1,15 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Volume;
 import java.io.IOException;
 import java.nio.ByteBuffer;
+import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardCopyOption;
+import java.nio.file.StandardOpenOption;
 import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
@@ -23,13 +27,16 @@ import org.jspecify.annotations.NullMarked;
 record SegmentFile(Path path, long first, OptionalLong last) {
     private static final byte[] HEADER = "RaftLog1".getBytes(StandardCharsets.US_ASCII);
     private static final byte TERM_TAG = 0x08;
+    private static final int SECTOR_BYTES = 512;
+    private static final int CHUNK_BYTES = 256 << 10;
 
     /**
      * The valid prefix of a segment.
      *
-     * @param torn whether an incomplete entry follows the prefix
+     * @param valid its bytes, with the header
+     * @param torn whether an incomplete write follows the prefix
      */
-    record Contents(long lastIndex, int validBytes, boolean torn) {}
+    record Contents(long lastIndex, ByteBuffer valid, boolean torn) {}
 
     /** Lists the segments of a group in log order. */
     static List<SegmentFile> list(Path group) throws IOException {
@@ -48,11 +55,15 @@ record SegmentFile(Path path, long first, OptionalLong last) {
 
     /** Verifies the checksums. Throws {@link RaftFailure} for any damage other than a torn final entry. */
     Contents scan() throws IOException {
-        return scan(_ -> {});
+        return scan(Long.MAX_VALUE, _ -> {});
     }
 
-    /** Verifies the checksums and passes each valid entry, with its length prefix, to {@code entries}. */
-    Contents scan(Consumer<ByteBuffer> entries) throws IOException {
+    /**
+     * Verifies the checksums and passes each valid entry, with its length prefix, to {@code entries}. One sync covers several
+     * entries, whose sectors can reach the disk in any order. So a hole of zeroed sectors after {@code syncedIndex} ends the
+     * open segment, even if valid entries follow it.
+     */
+    Contents scan(long syncedIndex, Consumer<ByteBuffer> entries) throws IOException {
         byte[] bytes = Files.readAllBytes(path);
         int valid = 0;
         long index = first - 1;
@@ -68,16 +79,55 @@ record SegmentFile(Path path, long first, OptionalLong last) {
         for (int offset = valid; offset < bytes.length; offset++) {
             torn |= bytes[offset] != 0;
             if (entryEnd(bytes, offset) > 0) {
+                if (last.isEmpty() && valid > 0 && index >= syncedIndex && hasHole(bytes, valid, offset)) {
+                    break;
+                }
                 throw RaftFailure.damaged(path, "is damaged: checksum mismatch at offset " + valid);
             }
         }
-        return new Contents(index, valid, torn);
+        return new Contents(index, ByteBuffer.wrap(bytes, 0, valid), torn);
+    }
+
+    /** Whether a range contains a zeroed sector. The sector in which it starts keeps its earlier bytes. */
+    private static boolean hasHole(byte[] bytes, int start, int end) {
+        boolean zeroed = true;
+        for (int offset = start; offset < end; offset++) {
+            zeroed &= bytes[offset] == 0;
+            if ((offset + 1) % SECTOR_BYTES == 0) {
+                if (zeroed) {
+                    return true;
+                }
+                zeroed = true;
+            }
+        }
+        return false;
+    }
+
+    /**
+     * Replaces this file with a synced copy of its valid prefix. After a failed sync, Linux keeps serving the pages that it could
+     * not write, and no later sync writes them. On a full disk, this writes the same bytes in place instead.
+     */
+    void rewrite(Contents contents) throws IOException {
+        ByteBuffer bytes = contents.valid().duplicate();
+        boolean fits = Volume.freeBytes(path) >= bytes.remaining() + CHUNK_BYTES;
+        Path target = fits ? path.resolveSibling(path.getFileName() + ".tmp") : path;
+        try (FileChannel file = FileChannel.open(target, StandardOpenOption.CREATE, StandardOpenOption.WRITE)) {
+            // A channel would keep a direct buffer as large as the whole write.
+            while (bytes.hasRemaining()) {
+                int count = file.write(bytes.slice(bytes.position(), Math.min(bytes.remaining(), CHUNK_BYTES)));
+                bytes.position(bytes.position() + count);
+            }
+            file.truncate(file.position());
+            file.force(true);
+        }
+        Files.move(target, path, StandardCopyOption.ATOMIC_MOVE);
     }
 
     /** Throws {@link RaftFailure} if this is a closed segment that holds less than its name says. */
     void checkComplete(Contents contents) {
         if (last.isPresent() && (contents.torn() || contents.lastIndex() < last.getAsLong())) {
-            throw RaftFailure.damaged(path, "is damaged at offset " + contents.validBytes());
+            throw RaftFailure.damaged(
+                    path, "is damaged at offset " + contents.valid().limit());
         }
     }
 

@@ -107,7 +107,7 @@ class StructureTest {
                     .results()
                     .forEach(match -> monitors.add(match.group(1)));
         }
-        assertThat(monitors).contains("this").isSubsetOf("this", "primary", "logOrder", "installing", "unused");
+        assertThat(monitors).contains("this").isSubsetOf("this", "primary", "unused");
     }
 
     private static boolean isInitializedBeforeSubtypes(JavaClass type) {

@@ -1,0 +1,83 @@
+package io.ostraka.replication.raft;
+
+import io.ostraka.core.file.Durable;
+import java.io.IOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.function.Consumer;
+import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.statemachine.SnapshotInfo;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * Stops a member that has committed an entry that its leader lacks. That happens only if a majority has lost synced entries, so
+ * this member may hold the only copy of acknowledged writes. Thread-safe.
+ */
+@NullMarked
+public final class Divergence {
+    public static final String REMEDY = "See docs/runbooks/diverged-member.md.";
+
+    private static final String MARKER = "diverged";
+
+    private final Path directory;
+    private final Consumer<Throwable> onFailure;
+
+    Divergence(Path directory, Consumer<Throwable> onFailure) {
+        this.directory = directory;
+        this.onFailure = onFailure;
+    }
+
+    /** Whether the member with this Raft directory has diverged. It must not serve clients or rejoin with its data. */
+    public static boolean isMarked(Path directory) {
+        return Files.exists(directory.resolve(MARKER));
+    }
+
+    /** Marks and fails this member, and throws, if one of a leader's entries cannot be in one log with the committed ones. */
+    void check(RaftServer.Division division, long leaderTerm, List<TermIndex> leaderEntries) throws IOException {
+        TermIndex committed = lastCommitted(division);
+        // A former leader may have any entries. The term is read last, so that it covers the commit.
+        if (committed == null || leaderTerm < division.getInfo().getCurrentTerm()) {
+            return;
+        }
+        for (TermIndex entry : leaderEntries) {
+            if (conflict(committed, entry)) {
+                throw stop(committed, entry);
+            }
+        }
+    }
+
+    /** Terms never decrease along a log. */
+    static boolean conflict(TermIndex committed, TermIndex other) {
+        return (other.getIndex() <= committed.getIndex() && other.getTerm() > committed.getTerm())
+                || (other.getIndex() >= committed.getIndex() && other.getTerm() < committed.getTerm());
+    }
+
+    private static @Nullable TermIndex lastCommitted(RaftServer.Division division) {
+        long index = division.getRaftLog().getLastCommittedIndex();
+        SnapshotInfo base = division.getStateMachine().getLatestSnapshot();
+        // Release 0.5.0 can leave uncommitted entries in the log up to an installed checkpoint.
+        return base != null && base.getIndex() >= index
+                ? base.getTermIndex()
+                : division.getRaftLog().getTermIndex(index);
+    }
+
+    private IOException stop(TermIndex committed, TermIndex entry) {
+        RaftFailure failure = new RaftFailure(
+                "This member has diverged from the primary. It has committed entry " + committed.getIndex()
+                        + " of term " + committed.getTerm() + ", but the primary has entry " + entry.getIndex()
+                        + " of term " + entry.getTerm()
+                        + ". Its next start keeps its files, which may hold acknowledged writes that the other members"
+                        + " have lost, and resyncs it. " + REMEDY,
+                null);
+        try {
+            Durable.replace(directory.resolve(MARKER), failure.getMessage() + "\n");
+        } catch (IOException e) {
+            failure.addSuppressed(e); // The next start detects the conflict again.
+        }
+        onFailure.accept(failure);
+        return new IOException(failure.getMessage(), failure);
+    }
+}

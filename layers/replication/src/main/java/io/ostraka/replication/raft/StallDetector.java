@@ -1,0 +1,71 @@
+package io.ostraka.replication.raft;
+
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Decides from periodic samples whether the log's disk has stalled. It counts samples instead of time, so that a pause of the
+ * whole process is no stall. One thread samples, and any thread reads.
+ */
+@NullMarked
+final class StallDetector {
+    /** Five seconds at the default heartbeat interval. */
+    static final int STALL_SAMPLES = 20;
+
+    private long awaitedIndex = -1;
+    private long awaitedRequest;
+    private volatile int waitingSamples;
+
+    private long replicatedIndex = -1;
+    private int behindSamples;
+
+    private long idleIndex = -1;
+    private int idleSamples;
+
+    /** Samples any member. {@code request} identifies the request that is using the log, and is 0 without one. */
+    void sample(long lastIndex, long flushIndex, long request) {
+        if (flushIndex < Math.min(awaitedIndex, lastIndex) || (request != 0 && request == awaitedRequest)) {
+            waitingSamples = waitingSamples + 1;
+        } else {
+            awaitedIndex = lastIndex;
+            awaitedRequest = request;
+            waitingSamples = 0;
+        }
+    }
+
+    /** Returns for how many samples the same write has been waiting for the disk. */
+    int waitingSamples() {
+        return waitingSamples;
+    }
+
+    boolean isStalled() {
+        return waitingSamples >= STALL_SAMPLES;
+    }
+
+    /**
+     * Samples a leader, and returns whether it must step down.
+     *
+     * @param majorityIndex the last entry that a majority has on disk, not counting the leader
+     */
+    boolean trailsMajority(long flushIndex, long majorityIndex) {
+        if (flushIndex < Math.min(replicatedIndex, majorityIndex)) {
+            if (++behindSamples < STALL_SAMPLES) {
+                return false;
+            }
+            // The member stays unelectable until it has synced this entry, even if it has synced earlier ones
+            // meanwhile.
+            awaitedIndex = Math.max(awaitedIndex, replicatedIndex);
+            waitingSamples = Math.max(waitingSamples, behindSamples);
+            return true;
+        }
+        replicatedIndex = majorityIndex;
+        behindSamples = 0;
+        return false;
+    }
+
+    /** Samples a leader, and returns whether it must append an entry, because only a write can reveal a stall. */
+    boolean needsProbe(long lastIndex) {
+        idleSamples = lastIndex == idleIndex ? (idleSamples + 1) % STALL_SAMPLES : 1;
+        idleIndex = lastIndex;
+        return idleSamples == 0;
+    }
+}
