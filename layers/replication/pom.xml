@@ -5,6 +5,10 @@
   <modelVersion>4.0.0</modelVersion>
   <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
   <artifactId>ostraka-replication</artifactId>
+  <properties>
+    <!-- The emulated disk of the tests. The JDK reads this option only at startup. -->
+    <test.opens>-Djava.nio.file.spi.DefaultFileSystemProvider=io.ostraka.replication.disk.InterceptingProvider</test.opens>
+  </properties>
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>
