@@ -67,7 +67,7 @@ final class AppendHandler {
     }
 
     /** Acknowledges entries that the log already has. Given them again, Ratis would forget the configurations that follow them. */
-    private static AppendEntriesReplyProto confirm(
+    private AppendEntriesReplyProto confirm(
             RaftServer.Division division, AppendEntriesRequestProto request, TermIndex last) throws IOException {
         AppendEntriesReplyProto reply = submit(
                 division,
@@ -82,9 +82,9 @@ final class AppendHandler {
         return result.build();
     }
 
-    private static AppendEntriesReplyProto submit(RaftServer.Division division, AppendEntriesRequestProto request)
+    private AppendEntriesReplyProto submit(RaftServer.Division division, AppendEntriesRequestProto request)
             throws IOException {
         Future<AppendEntriesReplyProto> reply = ((RaftServerAsynchronousProtocol) division).appendEntriesAsync(request);
-        return DurabilityGate.awaitWrite(division, reply);
+        return gate.awaitWrite(division, reply);
     }
 }

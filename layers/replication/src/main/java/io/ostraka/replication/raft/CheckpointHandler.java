@@ -58,8 +58,7 @@ final class CheckpointHandler {
         if (stored != null
                 && !stored.equals(checkpoint)
                 && index > division.getRaftLog().getLastCommittedIndex()) {
-            var _ = directory.truncate(
-                    index, () -> DurabilityGate.awaitWrite(division, LogEdits.truncate(division, index)));
+            var _ = directory.truncate(index, () -> gate.awaitWrite(division, LogEdits.truncate(division, index)));
         }
     }
 

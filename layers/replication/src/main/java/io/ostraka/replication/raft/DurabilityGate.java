@@ -84,15 +84,16 @@ final class DurabilityGate {
 
     /**
      * Waits for a change to the log, even if interrupted, because the next request must not start before it ends. Ratis never
-     * completes the changes that are queued when it closes a member.
+     * completes the changes that are queued when its log fails or closes.
      */
-    static <T> T awaitWrite(RaftServer.Division division, Future<T> write) throws IOException {
+    <T> T awaitWrite(RaftServer.Division division, Future<T> write) throws IOException {
         boolean interrupted = false;
         try {
             while (true) {
                 try {
                     return write.get(1, TimeUnit.SECONDS);
                 } catch (TimeoutException e) {
+                    checkOpen();
                     if (!division.getInfo().isAlive()) {
                         throw new IOException("This member closed before it stored the entries", e);
                     }

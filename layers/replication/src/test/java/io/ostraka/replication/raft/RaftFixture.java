@@ -45,10 +45,14 @@ abstract class RaftFixture {
         RaftGroup group;
 
         Node(int number) {
-            id = new UUID(1, number);
             // Ratis must not take the comma for a separator.
-            folder = temporary.resolve("member, " + number);
+            this(number, temporary.resolve("member, " + number));
             assertThat(folder.toFile().mkdirs()).isTrue();
+        }
+
+        Node(int number, Path folder) {
+            id = new UUID(1, number);
+            this.folder = folder;
             state = new FileState(folder);
         }
 

@@ -153,7 +153,7 @@ class ElectionDefectsTest extends RatisDefects {
         appended.join();
     }
 
-    /** {@code RaftRequestHandler.logOrder} */
+    /** {@code DurabilityGate.withSyncedLog} */
     @Test
     void aMemberAcknowledgesAnEntryAfterVotingForACandidateWithoutIt() throws IOException {
         CompletableFuture<Boolean> released = new CompletableFuture<>();

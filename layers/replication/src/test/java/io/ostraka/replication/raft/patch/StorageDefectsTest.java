@@ -30,6 +30,7 @@ import org.apache.ratis.server.RaftServerConfigKeys;
 import org.apache.ratis.server.protocol.RaftServerAsynchronousProtocol;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogBase;
 import org.apache.ratis.server.storage.FileInfo;
 import org.apache.ratis.statemachine.impl.FileListSnapshotInfo;
@@ -119,7 +120,7 @@ class StorageDefectsTest extends RatisDefects {
         closer.get().join();
     }
 
-    /** {@code RaftRequestHandler.store} */
+    /** {@code DurabilityGate.awaitWrite} */
     @Test
     @ResourceLock(WRITER_HOOK)
     void anAppendThatIsQueuedAtShutdownGetsNoReply() throws Exception {
@@ -142,6 +143,52 @@ class StorageDefectsTest extends RatisDefects {
         assertThat(reply).isNotDone();
     }
 
+    /** {@code DurabilityGate.withSyncedLog}, which replaces the setting that would make a repeated append wait. */
+    @Test
+    @ResourceLock(WRITER_HOOK)
+    void aRepeatedAppendIsAcknowledgedFromMemory() throws Exception {
+        CompletableFuture<Boolean> released = new CompletableFuture<>();
+        CodeInjectionForTesting.put(
+                WRITER_HOOK, (member, _, _) -> self.toString().equals(String.valueOf(member)) && released.join());
+        try {
+            ratis.open(voter(self), voter(B));
+            var append = ratis.append(1, LogProtoUtils.toLogEntryProto(0, 1, 0)).build();
+            var first = ((RaftServerAsynchronousProtocol) ratis.division).appendEntriesAsync(append);
+            assertThat(ratis.server.appendEntries(append).getMatchIndex()).isZero();
+            assertThat(first).isNotDone();
+        } finally {
+            released.complete(true);
+        }
+    }
+
+    /** {@code AppendHandler.confirm} */
+    @Test
+    void aRepeatedAppendRemovesALaterConfiguration() throws IOException {
+        follow();
+        var append = ratis.append(1, LogProtoUtils.toLogEntryProto(0, 1, 1)).build();
+        ratis.server.appendEntries(append);
+        ratis.server.appendEntries(ratis.append(
+                        1, configuration(2, List.of(voter(self), voter(B), voter(PlainRatis.C)), List.of()))
+                .build());
+        ratis.server.appendEntries(append);
+        assertThat(ratis.division.getRaftLog().getNextIndex()).isEqualTo(3);
+        assertThat(ratis.division.getRaftConf().getCurrentPeers()).hasSize(2);
+    }
+
+    /** {@code CheckpointHandler.removeConflictingEntries}. Ratis passes only the checkpoint's index to its log. */
+    @Test
+    void aCheckpointLeavesTheEntriesOfALongerLog() throws IOException {
+        follow();
+        for (int index = 1; index < 5; index++) {
+            ratis.server.appendEntries(
+                    ratis.append(1, LogProtoUtils.toLogEntryProto(0, 1, index)).build());
+        }
+        RaftLog log = ratis.division.getRaftLog();
+        log.onSnapshotInstalled(2).join();
+        assertThat(log.getTermIndex(2)).isEqualTo(TermIndex.valueOf(1, 2));
+        assertThat(log.getLastEntryTermIndex()).isEqualTo(TermIndex.valueOf(1, 4));
+    }
+
     private static boolean isStoppingWriter(Thread closer) {
         return Stream.of(closer.getStackTrace())
                 .anyMatch(frame -> frame.getMethodName().equals("shutdownAndWait"));
@@ -159,7 +206,7 @@ class StorageDefectsTest extends RatisDefects {
                                 .setData(ByteString.copyFromUtf8("state"))));
     }
 
-    /** {@code RaftRequestHandler.withSafeConfiguration} */
+    /** {@code CheckpointHandler.withSafeConfiguration} */
     @Test
     void aRejectedCheckpointChunkReplacesTheConfiguration() throws IOException {
         follow();
@@ -170,7 +217,7 @@ class StorageDefectsTest extends RatisDefects {
         assertThat(ratis.division.getRaftConf().getCurrentPeers()).hasSize(1);
     }
 
-    /** {@code RaftRequestHandler.stopInstalling} */
+    /** {@code CheckpointHandler.close} */
     @Test
     void aCheckpointChunkIsWrittenAfterTheShutdown() throws IOException {
         follow();
