@@ -63,6 +63,10 @@ groups:
         for: 5m
         labels: {severity: warning}
         annotations: {summary: "Operations wait for memory on {{ $labels.process }}"}
+      - alert: OstrakaDiskStalled
+        expr: ostraka_raft_disk_wait_seconds >= 5
+        labels: {severity: critical}
+        annotations: {summary: "The disk of {{ $labels.directory }} on {{ $labels.process }} has stalled"}
       - alert: OstrakaDiskAlmostFull
         expr: ostraka_disk_used_bytes / ostraka_disk_size_bytes > 0.9
         for: 5m

@@ -29,6 +29,9 @@ public final class CatchUpCheck {
 
     /** Returns why this member has not recently been caught up with a primary, or empty if it has. */
     public Optional<String> obstacle() {
+        if (set.group().leadership().isEmpty() && MemberDisks.isStalled(set)) {
+            return Optional.of("its disk has stalled");
+        }
         Deadline until = caughtUpUntil;
         return set.group().leadership().isPresent() || (until != null && !until.hasPassed())
                 ? Optional.empty()

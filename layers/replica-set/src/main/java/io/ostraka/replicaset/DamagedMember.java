@@ -33,7 +33,7 @@ import org.slf4j.LoggerFactory;
 
 /**
  * Lets a member whose files do not open start empty, if its replica set has a working leader to resync it from. The damaged
- * files are kept until that has succeeded. Not thread-safe.
+ * files are kept until that has succeeded, and {@link DivergedFiles} for longer. Not thread-safe.
  */
 @NullMarked
 public final class DamagedMember {
@@ -161,12 +161,6 @@ public final class DamagedMember {
     /** Moves the replicated data away, and gives the directory a new member ID. */
     public void setAside(Stamp fresh, String reason) {
         try (DataFolder locked = DataFolder.open(directory, fresh.program(), () -> fresh)) {
-            LogEvent.log(
-                    LOG.atError(),
-                    20_001_004,
-                    "This member will be resynced. Its files stay in {directory} until then: {reason}",
-                    directory.resolve(KEPT),
-                    reason);
             Path moving = Files.createDirectories(directory.resolve(MOVING));
             Durable.sync(directory);
             for (Path file : Directories.list(directory, REPLICATED_FILES)) {
@@ -176,8 +170,18 @@ public final class DamagedMember {
                 locked.stamp().write(moving);
             }
             fresh.write(directory);
-            Files.move(moving, directory.resolve(KEPT));
+            boolean diverged = DivergedFiles.hasDiverged(moving);
+            Path kept = directory.resolve(
+                    diverged ? DivergedFiles.nameFor(Stamp.read(moving).memberId()) : KEPT);
+            Files.move(moving, kept);
             Durable.sync(directory);
+            LogEvent.log(
+                    LOG.atError(),
+                    20_001_004,
+                    "This member will be resynced. Its files stay in {directory} until {end}: {reason}",
+                    kept,
+                    diverged ? "an operator deletes them" : "then",
+                    reason);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

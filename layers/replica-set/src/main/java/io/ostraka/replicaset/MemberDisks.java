@@ -5,6 +5,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.replication.FlowControl;
+import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import io.ostraka.storage.directory.DiskAdmission;
 import io.ostraka.storage.directory.DiskAdmission.Report;
@@ -35,6 +36,8 @@ public final class MemberDisks {
     private static final String WINDOW_FIELD = "diskCapacity";
 
     private static final String PAUSED_FIELD = "diskPaused";
+
+    private static final String STALLED_FIELD = "diskStalled";
 
     /** The free space above the floor. Only a primary of release 0.3.0 reads it. */
     private static final String HEADROOM_FIELD = "diskHeadroom";
@@ -83,7 +86,8 @@ public final class MemberDisks {
         status.append(FULL_FIELD, BsonBoolean.valueOf(disk.state() != DiskState.NORMAL))
                 .append(WINDOW_FIELD, new BsonInt64(disk.windowBytes()))
                 .append(HEADROOM_FIELD, new BsonInt64(disk.freeBytes() - disk.floorBytes()))
-                .append(PAUSED_FIELD, BsonBoolean.valueOf(isPaused(set)));
+                .append(PAUSED_FIELD, BsonBoolean.valueOf(isPaused(set)))
+                .append(STALLED_FIELD, BsonBoolean.valueOf(isStalled(set)));
     }
 
     /** Whether this member has paused replication for lack of disk space. */
@@ -95,6 +99,16 @@ public final class MemberDisks {
     /** Whether another member's status reports that it has paused replication for lack of disk space. */
     public static boolean isPaused(BsonDocument status) {
         return BsonBoolean.TRUE.equals(status.get(PAUSED_FIELD));
+    }
+
+    /** Whether a write to this member's Raft log has been waiting for the disk for several seconds. */
+    public static boolean isStalled(ReplicaSet set) {
+        return set.raft().filter(RaftGroup::isDiskStalled).isPresent();
+    }
+
+    /** Whether another member's status reports a stalled disk. */
+    public static boolean isStalled(BsonDocument status) {
+        return BsonBoolean.TRUE.equals(status.get(STALLED_FIELD));
     }
 
     /** Starts polling the other voting members, and returns what stops it and discards their reports. */

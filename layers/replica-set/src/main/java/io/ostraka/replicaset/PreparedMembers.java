@@ -1,12 +1,12 @@
 package io.ostraka.replicaset;
 
+import io.ostraka.core.file.Durable;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Collection;
 import java.util.HashMap;
@@ -103,7 +103,7 @@ final class PreparedMembers {
             // Checked again now that no write can commit.
             if (holdsOnlyUsers()) {
                 Path directory =
-                        Files.createDirectories(RaftFolder.of(set.parts().folder()));
+                        Durable.createDirectories(RaftFolder.of(set.parts().folder()));
                 RaftGroup.allowResync(
                         directory, set.parts().data().state().applied().incarnation());
                 resigned = true;

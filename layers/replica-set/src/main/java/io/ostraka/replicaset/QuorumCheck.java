@@ -65,12 +65,14 @@ final class QuorumCheck {
                 : List.of();
     }
 
-    /** A member that has paused replication stores no entries, so it counts as unreachable. */
+    /** A member with a full or stalled disk stores no entries, so it counts as unreachable. */
     private static boolean responds(ReplicaSet set, RaftMember member, Operation operation) {
         return member.id().equals(set.parts().self())
                 || set.monitor()
                         .probeHost(member.address(), operation)
-                        .filter(probe -> probe.id().equals(member.id()) && !MemberDisks.isPaused(probe.status()))
+                        .filter(probe -> probe.id().equals(member.id())
+                                && !MemberDisks.isPaused(probe.status())
+                                && !MemberDisks.isStalled(probe.status()))
                         .isPresent();
     }
 

@@ -130,6 +130,9 @@ public final class ReplicaSet {
             throw new FolderRefused("The directory " + parts.folder() + " belongs to replica set " + name.get()
                     + ". Start it with --replSet " + name.get() + ".");
         }
+        if (!maintenance) {
+            DivergedFiles.checkMayJoin(parts.folder());
+        }
         RestoredName.check(parts);
         MajorityLossRecovery.runIfRequested(parts.folder(), parts.data().state(), parts.engine());
         MemberCalls calls = new MemberCalls(
@@ -318,8 +321,8 @@ public final class ReplicaSet {
         if (group.current() instanceof NoGroup) {
             return superseded.isSuperseded() ? MemberState.REMOVED : MemberState.STARTUP;
         }
-        if (group.isAlone()) {
-            return MemberState.RECOVERING; // its disk failed, or it is closing
+        if (group.isAlone() || group.failure().isPresent()) {
+            return MemberState.RECOVERING; // It has failed or diverged, or it is closing.
         }
         Optional<StoredConfig> known = known();
         // A survivor of a forced reconfiguration keeps the data of its former group until it is resynced.

@@ -5,10 +5,13 @@ import io.ostraka.command.admin.Health.Problem;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.replicaset.DivergedFiles;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.StoredRows;
+import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,6 +23,10 @@ final class MemberHealth {
     static void addTo(Health health, MemberProcess.Kind kind, Member member, ClusterRole cluster) {
         ReplicaSet set = member.set();
         health.add(() -> replication(set));
+        Path directory = member.settings().folder().toAbsolutePath();
+        health.add(() -> stalledDisk(set, directory));
+        DivergedFiles diverged = new DivergedFiles(directory);
+        health.add(() -> diverged.warning().map(message -> Problem.warning("divergedFiles", message)));
         if (kind == MemberProcess.Kind.ALONE) {
             health.add(() -> Optional.of(Problem.notReady("notAShard", NOT_A_SHARD))
                     .filter(_ -> member.settings().opening().waits() && hasShardData(member)));
@@ -40,6 +47,15 @@ final class MemberHealth {
             return StoredRows.get(snapshot, new Namespace("admin", "system.version"), ShardIdentity.ID)
                     .isPresent();
         }
+    }
+
+    private static Optional<Problem> stalledDisk(ReplicaSet set, Path directory) {
+        return set.raft()
+                .filter(RaftGroup::isDiskStalled)
+                .map(raft -> Problem.warning(
+                        "diskStalled",
+                        "The disk of " + directory + " has not completed a write for " + raft.diskWaitMillis() / 1000
+                                + " seconds. See docs/runbooks/stalled-disk.md."));
     }
 
     private static Optional<Problem> replication(ReplicaSet set) {

@@ -315,7 +315,8 @@ class MonitorCommandsTest {
         Stream<String> alerted = Pattern.compile("ostraka_\\w+")
                 .matcher(Files.readString(Path.of("../../packaging/prometheus/alerts.yml")))
                 .results()
-                .map(match -> match.group());
+                .map(match -> match.group())
+                .filter(name -> !name.startsWith("ostraka_raft_"));
         assertThat(console.http
                         .get("metrics")
                         .body()

@@ -103,6 +103,7 @@ class AutomationTest {
                 assertThat(new String(page.readAllBytes(), StandardCharsets.UTF_8))
                         .contains(
                                 "ostraka_raft_election_timeout_seconds{",
+                                "ostraka_raft_disk_wait_seconds{directory=",
                                 "ostraka_raft_events_total{",
                                 "ostraka_raft_state{",
                                 "ostraka_raft_seconds_total{metric=\"log_worker_syncTime\"");

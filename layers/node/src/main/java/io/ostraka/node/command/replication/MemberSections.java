@@ -48,7 +48,7 @@ public final class MemberSections {
                 () -> member.set()
                         .raft()
                         .filter(raft -> !raft.hasEnded())
-                        .map(RaftGroup::metrics)
+                        .map(raft -> raft(raft, member))
                         .orElseGet(BsonDocument::new));
         sections.put(
                 "metrics",
@@ -58,6 +58,12 @@ public final class MemberSections {
         sections.put("scrub", member.scrubber()::status);
         sections.put("backup", new BackupProgress(member.snapshots(), member.atomicWrite())::status);
         return sections;
+    }
+
+    private static BsonDocument raft(RaftGroup raft, Member member) {
+        String directory = member.settings().folder().toAbsolutePath().toString();
+        return raft.metrics()
+                .append("diskWaitMillis", new BsonDocument(directory, new BsonInt64(raft.diskWaitMillis())));
     }
 
     private static BsonDocument repl(Member member) {

@@ -102,7 +102,10 @@ public final class ReplicaSetStatus {
         return config.member(host).map(ReplicaSetConfig.Member::id).orElse(-1);
     }
 
-    private static BsonString infoMessage(boolean paused) {
+    private static BsonString infoMessage(boolean paused, boolean stalled) {
+        if (stalled) {
+            return new BsonString("The disk of this member has stalled");
+        }
         return new BsonString(paused ? "Replication is paused until this member has more free disk space" : "");
     }
 
@@ -119,7 +122,7 @@ public final class ReplicaSetStatus {
                 .append("lastWrittenWallTime", date(snapshots.time()))
                 .append("syncSourceHost", new BsonString(syncSource()))
                 .append("syncSourceId", new BsonInt32(idOf(syncSource(), config)))
-                .append("infoMessage", infoMessage(MemberDisks.isPaused(set)));
+                .append("infoMessage", infoMessage(MemberDisks.isPaused(set), MemberDisks.isStalled(set)));
         if (state == MemberState.PRIMARY) {
             BsonTimestamp elected = set.elected().orElseGet(() -> new BsonTimestamp(snapshots.time()));
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
@@ -177,7 +180,7 @@ public final class ReplicaSetStatus {
                 .append("lastHeartbeatMessage", new BsonString(problem))
                 .append("syncSourceHost", new BsonString(source))
                 .append("syncSourceId", new BsonInt32(idOf(source, config)))
-                .append("infoMessage", infoMessage(MemberDisks.isPaused(told)));
+                .append("infoMessage", infoMessage(MemberDisks.isPaused(told), MemberDisks.isStalled(told)));
         set.syncProgress(other.host(), told).ifPresent(progress -> row.append("initialSyncStatus", progress));
         if (told.get("elected") instanceof BsonTimestamp elected) {
             row.append("electionTime", elected).append("electionDate", date(elected.getValue()));
