@@ -37,7 +37,7 @@ record ClusterFolder(Path path, boolean temporary, String key, int shards, int m
      */
     static ClusterFolder open(Path path, int shards, int members, Ids ids) {
         try {
-            Files.createDirectories(path);
+            Durable.createDirectories(path);
             Path file = path.resolve(FILE);
             String key = ids.uuid().toString() + ids.uuid();
             if (Files.exists(file)) {

@@ -32,10 +32,10 @@ public final class PrivateFiles {
         Durable.sync(directory);
     }
 
-    /** Creates a directory that only its owner can enter, unless it exists. */
+    /** Durably creates a directory that only its owner can enter, unless it exists. */
     public static void createDirectory(Path directory) throws IOException {
         if (!Files.isDirectory(directory)) {
-            restrict(Files.createDirectories(directory));
+            restrict(Durable.createDirectories(directory));
         }
     }
 

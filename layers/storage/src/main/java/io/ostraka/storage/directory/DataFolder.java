@@ -145,9 +145,19 @@ public final class DataFolder implements AutoCloseable {
             updated.write(path);
             return updated;
         }
+        syncName(path);
         Stamp made = fresh.get();
         made.write(path);
         return made;
+    }
+
+    /** A start script may have just created the directory. */
+    private static void syncName(Path path) {
+        try {
+            Durable.syncParent(path.toRealPath());
+        } catch (IOException _) {
+            // The parent of a mount point can be on a file system that does not support syncs.
+        }
     }
 
     /** Throws {@link FolderRefused} if the directory holds data that is not a member's. Changes nothing. */

@@ -1,14 +1,13 @@
 package io.ostraka.backup.archive;
 
 import io.ostraka.core.file.Directories;
-import io.ostraka.core.file.Durable;
+import io.ostraka.core.file.PrivateFiles;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.attribute.PosixFilePermissions;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -158,14 +157,8 @@ public record Archive(ObjectStore store) implements AutoCloseable {
         }
     }
 
-    /** Creates a directory that only its owner can read, because backups contain password hashes. */
+    /** Durably creates a directory that only its owner can read, because backups contain password hashes. */
     public static void createPrivateDirectory(Path directory) throws IOException {
-        if (!Files.isDirectory(directory)) {
-            Files.createDirectories(directory);
-            if (directory.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.setPosixFilePermissions(directory, PosixFilePermissions.fromString("rwx------"));
-            }
-            Durable.sync(directory.toAbsolutePath().resolveSibling("."));
-        }
+        PrivateFiles.createDirectory(directory);
     }
 }

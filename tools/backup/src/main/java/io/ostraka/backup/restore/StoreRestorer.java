@@ -39,7 +39,7 @@ record StoreRestorer(Archive archive, RestorePoint point, Reporter reporter) {
 
     void copy(Manifest.Part part, Path parent) throws IOException {
         try (DataFolder folder = lock(part, parent)) {
-            Path store = Files.createDirectory(folder.path().resolve("db"));
+            Path store = Durable.createDirectories(folder.path().resolve("db"));
             Parallel.forEach(part.checkpoint().files(), file -> {
                 Path copy = store.resolve(file.name());
                 try (OutputStream out = Files.newOutputStream(copy)) {
