@@ -249,6 +249,7 @@ final class Foundation implements AutoCloseable {
         operations.showTasks(member.taskRunner()::describe);
         tasks = member.taskRunner().newScope();
         analyzer.start(tasks);
+        access.start(tasks);
         ports.serve(server::serve);
     }
 
@@ -271,5 +272,6 @@ final class Foundation implements AutoCloseable {
         }
         stopServing();
         cursors.close();
+        access.close();
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.server.process;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.dispatch.AccessControl;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.security.RoleBasedAccess;
@@ -14,14 +15,17 @@ import io.ostraka.security.user.UserDirectory;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.io.IOException;
 import java.util.List;
+import java.util.Objects;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** Builds the access control of a member or router. */
+/** Builds the access control of a member or router, and owns its audit log. */
 @NullMarked
-final class ProcessAccess {
+final class ProcessAccess implements AutoCloseable {
     private final ProcessSettings settings;
     private final AuthParameters parameters;
+    private volatile @Nullable AuditLog audit;
 
     ProcessAccess(ProcessSettings settings) {
         this.settings = settings;
@@ -54,15 +58,24 @@ final class ProcessAccess {
     private AccessControl create(ProcessState process, UserDirectory directory) {
         SecuritySettings security = settings.security();
         try {
-            return new RoleBasedAccess(
-                    security.authorization(),
-                    process,
-                    directory,
-                    parameters,
-                    new AuditLog(security.auditPath(), settings.clock()),
-                    settings.clock());
+            AuditLog log = new AuditLog(security.auditPath(), settings.clock());
+            audit = log;
+            return new RoleBasedAccess(security.authorization(), process, directory, parameters, log, settings.clock());
         } catch (IOException error) {
             throw new StartRefused("Cannot write to the file given by --auditPath: " + error);
+        }
+    }
+
+    /** Starts syncing the audit log. The access control must have been built. */
+    void start(TaskScope tasks) {
+        Objects.requireNonNull(audit).start(tasks);
+    }
+
+    @Override
+    public void close() {
+        AuditLog log = audit;
+        if (log != null) {
+            log.close();
         }
     }
 }

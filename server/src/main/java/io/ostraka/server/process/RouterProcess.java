@@ -16,11 +16,12 @@ public final class RouterProcess implements AutoCloseable {
 
     private final Ports ports;
     private final RouterSpill spill;
+    private final ProcessAccess access;
     private final Router router;
 
     private RouterProcess(ProcessSettings settings, String configdb, RouterSpill spill) {
         this.spill = spill;
-        ProcessAccess access = new ProcessAccess(settings);
+        access = new ProcessAccess(settings);
         LoadBalancerPort balancerPort = new LoadBalancerPort(settings);
         ports = new Ports(settings);
         try {
@@ -49,9 +50,11 @@ public final class RouterProcess implements AutoCloseable {
                     (dispatcher, remedies) -> List.of(new ShardKeyReportCommand(dispatcher, remedies)));
         } catch (RuntimeException e) {
             ports.close();
+            access.close();
             balancerPort.acceptors().forEach(Acceptor::close);
             throw e;
         }
+        access.start(router.tasks());
         CertificateWatch.start(settings, ports::address, router.tasks(), router.health());
         balancerPort.acceptors().forEach(router::serveLoadBalancer);
         ports.serve(router::serve);
@@ -95,6 +98,7 @@ public final class RouterProcess implements AutoCloseable {
     @Override
     public void close() {
         router.close();
+        access.close();
         spill.close();
     }
 

@@ -9,23 +9,19 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.file.LogFiles;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Effect;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
-import java.nio.charset.StandardCharsets;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.nio.file.StandardOpenOption;
-import java.nio.file.attribute.PosixFilePermissions;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -36,10 +32,11 @@ import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** Appends one JSON line per event. It opens the file for each, so renaming the file rotates it. Thread-safe. */
+/** Appends one JSON line per event to an {@link AuditFile}, and syncs it once a second. Thread-safe. */
 @NullMarked
-public final class AuditLog {
+public final class AuditLog implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("ACCESS");
+    private static final Duration SYNC_INTERVAL = Duration.ofSeconds(1);
     private static final int MAX_ARGUMENT_BYTES = 16 << 10;
     private static final int MAX_ARGUMENTS = 24;
     private static final int MAX_TARGET_LENGTH = 255;
@@ -75,16 +72,24 @@ public final class AuditLog {
             "logApplicationMessage",
             "applicationMessage");
 
-    private final Optional<Path> file;
+    private final Optional<AuditFile> file;
     private final Clock clock;
-    private final ReentrantLock lock = new ReentrantLock();
+    private volatile boolean closed;
 
     /** Throws if the file cannot be written. Without a file, nothing is recorded. */
-    public AuditLog(Optional<Path> file, Clock clock) throws IOException {
-        this.file = file;
+    public AuditLog(Optional<Path> path, Clock clock) throws IOException {
+        this(path, clock, channel -> channel.force(false));
+    }
+
+    AuditLog(Optional<Path> path, Clock clock, AuditFile.Disk disk) throws IOException {
         this.clock = clock;
+        file = path.isPresent() ? Optional.of(new AuditFile(path.get(), disk)) : Optional.empty();
+    }
+
+    /** Syncs new events once a second until the scope ends. */
+    public void start(TaskScope tasks) {
         if (file.isPresent()) {
-            append("");
+            tasks.task("audit-sync").onPlatformThread().every(SYNC_INTERVAL, _ -> sync());
         }
     }
 
@@ -205,7 +210,7 @@ public final class AuditLog {
                 .append("param", details)
                 .append("result", new BsonInt32(result));
         try {
-            append(event.toJson() + "\n");
+            file.get().append(event.toJson() + "\n");
         } catch (IOException error) {
             LogEvent.log(
                     LOG.atError(),
@@ -214,25 +219,29 @@ public final class AuditLog {
                     error.toString(),
                     event.toJson());
         }
+        if (closed) {
+            sync();
+        }
     }
 
-    private void append(String line) throws IOException {
-        Path path = file.orElseThrow();
-        lock.lock();
+    void sync() {
         try {
-            if (Files.notExists(path)
-                    && path.getFileSystem().supportedFileAttributeViews().contains("posix")) {
-                Files.createFile(
-                        path, PosixFilePermissions.asFileAttribute(PosixFilePermissions.fromString("rw-------")));
+            if (file.isPresent()) {
+                file.get().sync();
             }
-            Files.writeString(
-                    path,
-                    LogFiles.missingNewline(path) + line,
-                    StandardCharsets.UTF_8,
-                    StandardOpenOption.CREATE,
-                    StandardOpenOption.APPEND);
-        } finally {
-            lock.unlock();
+        } catch (IOException error) {
+            LogEvent.log(
+                    LOG.atError(),
+                    20_000_303,
+                    "Cannot sync the audit log: {reason}. A power failure can lose its latest events",
+                    error.toString());
         }
+    }
+
+    /** Syncs the remaining events. An event of a command that is still ending is then synced at once. */
+    @Override
+    public void close() {
+        closed = true;
+        sync();
     }
 }
