@@ -15,6 +15,7 @@ import java.nio.channels.FileChannel;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.StandardOpenOption;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.zip.CRC32C;
@@ -30,6 +31,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class JournalReader {
     private static final Logger LOG = LoggerFactory.getLogger(JournalReader.class);
+    private static final int COPY_BYTES = 128 << 10;
 
     private final Consumer<ByteBuffer> records;
     private long nextIndex;
@@ -53,6 +55,9 @@ public final class JournalReader {
         try {
             List<Path> segments = Directories.list(directory, JournalWriter.SEGMENT_NAMES);
             checkNewest(directory, segments);
+            if (!segments.isEmpty()) {
+                writeAgain(segments.getLast());
+            }
             JournalReader reader = new JournalReader(appliedIndex, records);
             for (Path segment : segments) {
                 reader.read(segment, segment.equals(segments.getLast()));
@@ -81,6 +86,23 @@ public final class JournalReader {
         }
         if (name.matches(JournalWriter.SEGMENT_NAMES) && segments.getLast().compareTo(directory.resolve(name)) < 0) {
             throw StoreIntegrity.damaged(marker, "refers to the missing file " + name);
+        }
+    }
+
+    /**
+     * Puts the last record on the disk before the caller notes it as applied. Its sync may not have run, or may have failed.
+     * Linux then serves the pages from its cache but takes them for clean, so another sync alone would not write them.
+     */
+    private static void writeAgain(Path segment) throws IOException {
+        try (FileChannel file = FileChannel.open(segment, StandardOpenOption.READ, StandardOpenOption.WRITE)) {
+            ByteBuffer bytes = ByteBuffer.allocate(COPY_BYTES);
+            long offset = 0;
+            while (file.read(bytes.clear(), offset) > 0) {
+                for (bytes.flip(); bytes.hasRemaining(); ) {
+                    offset += file.write(bytes, offset);
+                }
+            }
+            file.force(false);
         }
     }
 

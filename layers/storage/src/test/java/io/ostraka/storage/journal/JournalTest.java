@@ -14,6 +14,7 @@ import java.io.IOException;
 import java.nio.ByteBuffer;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.FileTime;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -109,6 +110,20 @@ class JournalTest {
             Files.write(newest, image);
             assertRecovers(written.size() - 1);
         }
+    }
+
+    @Test
+    void theNewestSegmentIsWrittenAgainBeforeARecordIsReplayed() throws IOException {
+        fillSegments(2);
+        Path newest = segments().getLast();
+        byte[] bytes = Files.readAllBytes(newest);
+        Files.setLastModifiedTime(newest, FileTime.fromMillis(0));
+        assertThat(JournalReader.replay(
+                        engine,
+                        0,
+                        _ -> assertThat(newest.toFile().lastModified()).isPositive()))
+                .isTrue();
+        assertThat(newest).hasBinaryContent(bytes);
     }
 
     @Test
