@@ -1,9 +1,9 @@
 package io.ostraka.storage;
 
+import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.Volume;
 import io.ostraka.storage.files.StoreIntegrity;
 import java.io.IOException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.EnumMap;
@@ -121,8 +121,8 @@ record StoreHandles(
         options.add(staging);
         List<ColumnFamilyHandle> all = new ArrayList<>();
         try {
-            Files.createDirectories(folder);
-            StoreIntegrity.check(folder);
+            Durable.createDirectories(folder);
+            StoreIntegrity.recover(folder);
             staging.deleteLeftovers();
             CompactionGuard guard = new CompactionGuard(folder, limits);
             families.forEach(family -> family.getOptions().setDisableAutoCompactions(guard.isPaused()));

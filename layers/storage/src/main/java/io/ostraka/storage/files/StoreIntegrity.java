@@ -3,12 +3,14 @@ package io.ostraka.storage.files;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.storage.files.JournalScanner.State;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 import org.rocksdb.RocksDB;
@@ -31,17 +33,30 @@ public final class StoreIntegrity {
     private static final String FAILED = "ostraka.failed";
 
     private static final String CURRENT_TEXT = "MANIFEST-\\d+\n";
+    private static final String RECORD_TEXT = "MANIFEST-\\d{1,18} \\d{1,18} (open|closed)";
     private static final String TABLES = "\\d+\\.sst";
 
     private StoreIntegrity() {}
 
-    /** Throws an exception that names the first damaged or missing file. */
+    /** Throws an exception that names the first damaged or missing file. Changes nothing. */
     public static void check(Path directory) throws IOException {
+        var _ = inspect(directory);
+    }
+
+    /** {@linkplain #check Checks} a store that is about to open, and removes a torn tail from its manifest. */
+    public static void recover(Path directory) throws IOException {
+        Optional<TornManifest> torn = inspect(directory);
+        if (torn.isPresent()) {
+            torn.get().truncate();
+        }
+    }
+
+    private static Optional<TornManifest> inspect(Path directory) throws IOException {
         List<Path> journals = Directories.list(directory, "\\d+\\.log");
         if (!Files.exists(directory.resolve("CURRENT"))
                 && journals.isEmpty()
                 && Directories.list(directory, TABLES).isEmpty()) {
-            return;
+            return Optional.empty();
         }
         Path manifest = manifest(directory);
         String[] recorded = text(directory.resolve(MANIFEST_LENGTH)).split(" ", -1);
@@ -55,15 +70,26 @@ public final class StoreIntegrity {
         if (known && Files.size(manifest) < Long.parseLong(recorded[1])) {
             throw damaged(manifest, "is shorter than recorded in " + MANIFEST_LENGTH);
         }
-        JournalScanner.Result state = JournalScanner.scan(manifest, known ? Long.parseLong(recorded[1]) : 0);
-        if (state == JournalScanner.Result.CORRUPT
-                || (state == JournalScanner.Result.TORN_TAIL && known && recorded[2].equals("closed"))) {
+        JournalScanner.Result scan = JournalScanner.scan(manifest, known ? Long.parseLong(recorded[1]) : 0);
+        boolean closed = known && recorded[2].equals("closed");
+        // Without a record, nothing shows that the logs still hold what the end of the manifest described.
+        boolean mayBeTorn = !closed && String.join(" ", recorded).matches(RECORD_TEXT);
+        boolean corrupt = switch (scan.state()) {
+            case INTACT -> false;
+            case TORN_TAIL -> closed;
+            case HOLE -> !mayBeTorn;
+            case CORRUPT -> true;
+        };
+        if (corrupt) {
             throw damaged(manifest, "is corrupt");
         }
         if (known && recorded[2].equals("open") && journals.isEmpty()) {
             throw damaged(directory, "has lost its journal (*.log)");
         }
         checkJournals(journals);
+        return mayBeTorn && scan.state() != State.INTACT
+                ? Optional.of(new TornManifest(directory, manifest, scan.validBytes()))
+                : Optional.empty();
     }
 
     /** Throws if a new checkpoint has copied a damaged manifest, which RocksDB could open as an older store. */
@@ -87,10 +113,10 @@ public final class StoreIntegrity {
 
     private static boolean isIntact(Path manifest, long bytes) throws IOException {
         return Files.size(manifest) >= bytes
-                && JournalScanner.scan(manifest, bytes, bytes) == JournalScanner.Result.INTACT;
+                && JournalScanner.scan(manifest, bytes, bytes).state() == State.INTACT;
     }
 
-    private static long manifestNumber(String name) {
+    static long manifestNumber(String name) {
         return name.matches("MANIFEST-\\d{1,18}") ? Long.parseLong(name.substring("MANIFEST-".length())) : 0;
     }
 
@@ -100,14 +126,14 @@ public final class StoreIntegrity {
                 .sorted(Comparator.comparingInt(file -> file.toString().length()))
                 .toList();
         for (Path journal : written) {
-            JournalScanner.Result state = JournalScanner.scan(journal);
-            if (state == JournalScanner.Result.TORN_TAIL && journal.equals(written.getLast())) {
+            State state = JournalScanner.scan(journal).state();
+            if (state == State.TORN_TAIL && journal.equals(written.getLast())) {
                 LogEvent.log(
                         LOG.atWarn(),
                         20_000_067,
                         "Journal {journal} ends with invalid data. If the file was damaged rather than torn by a crash, any number of writes at its end may be lost",
                         journal);
-            } else if (state != JournalScanner.Result.INTACT) {
+            } else if (state != State.INTACT) {
                 throw damaged(journal, "is corrupt, and starting would discard acknowledged writes");
             }
         }
