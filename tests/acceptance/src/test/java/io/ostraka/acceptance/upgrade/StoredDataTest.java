@@ -3,6 +3,7 @@ package io.ostraka.acceptance.upgrade;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -199,6 +200,19 @@ class StoredDataTest {
                     "{moveRange: 'old.system.buckets.series', min: {meta: MinKey}, max: {meta: 5}, toShard: 'shard1'}");
             Format7Data.verify(client.getDatabase("old"));
         }
+    }
+
+    @Test
+    void killedRaftMembersOfFormat8OpenWhole() throws IOException {
+        unzip("release-0.5.0.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withMembers(3).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoDatabase old = client.getDatabase("old");
+            Format8Data.verify(old);
+            old.getCollection("later").withWriteConcern(WriteConcern.W3).insertOne(new Document());
+        }
+        assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=8");
     }
 
     @Test
