@@ -31,6 +31,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -79,6 +80,11 @@ class RollbackTest {
     void stop() {
         migrating = false;
         cluster.close();
+    }
+
+    @Test
+    void theLatestReleaseRollsForwardAndBack() {
+        aClusterRollsForwardAndBackWithoutLosingAWrite(Release.V0_5_0);
     }
 
     @ParameterizedTest
