@@ -33,6 +33,7 @@ jobs:
           - part: 9
           - part: 10
           - part: 11
+          - part: 12
           - name: Reference suite
             suite: reference
             minutes: 180

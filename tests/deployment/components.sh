@@ -45,6 +45,9 @@ case $1 in
   python)
     debian iproute2 openssl
     python3 -m pip install --quiet --target . pymongo==4.15.3 ;;
+  disk)
+    debian e2fsprogs libfuse3-3 mount xfsprogs
+    python3 -m pip install --quiet --target . mfusepy==3.1.1 ;;
   kubernetes)
     conda kubernetes-helm=4.2.0 kubernetes-server=1.34.3 kubernetes-client=1.34.3 etcd=3.4.16 docker-compose=5.5.1 ;;
   base)
