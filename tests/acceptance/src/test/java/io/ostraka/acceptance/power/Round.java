@@ -27,11 +27,19 @@ record Round(
         long pageSeed,
         boolean checksMajority) {
 
-    /** In the order of {@link Deployment#hostsByRole}. */
     enum Role {
         PRIMARY,
         SECONDARY_1,
-        SECONDARY_2
+        SECONDARY_2;
+
+        /** Picks this role's host from the result of {@link Deployment#hostsByRole}. */
+        Host host(List<Host> byRole) {
+            return switch (this) {
+                case PRIMARY -> byRole.get(0);
+                case SECONDARY_1 -> byRole.get(1);
+                case SECONDARY_2 -> byRole.get(2);
+            };
+        }
     }
 
     enum Stall {

@@ -25,12 +25,11 @@ record RoundRunner(Deployment deployment, MongoClient client, SizedInserts inser
         history.accept("the roles are " + byRole);
         inserts.setLoad(round.maxDocumentBytes(), PAUSE_DURING_FAULTS);
         awaitInserts();
-        round.failedWrite().ifPresent(role -> failWrite(byRole.get(role.ordinal())));
+        round.failedWrite().ifPresent(role -> failWrite(role.host(byRole)));
         for (Phase phase : round.phases()) {
             apply(phase, byRole);
         }
-        List<Host> cut =
-                round.cut().stream().map(role -> byRole.get(role.ordinal())).toList();
+        List<Host> cut = round.cut().stream().map(role -> role.host(byRole)).toList();
         cut.forEach(Host::powerOff);
         history.accept("cut the power of " + cut + " after " + inserts.summary());
         byRole.forEach(host -> host.disk().resume());
@@ -62,7 +61,7 @@ record RoundRunner(Deployment deployment, MongoClient client, SizedInserts inser
     private void apply(Phase phase, List<Host> byRole) {
         byRole.forEach(host -> host.disk().resume());
         for (Role role : phase.disks()) {
-            Disk disk = byRole.get(role.ordinal()).disk();
+            Disk disk = role.host(byRole).disk();
             switch (phase.stall()) {
                 case SLOW_FLUSHES -> disk.delayFlushes(phase.flushDelayMillis());
                 case FLUSHES -> disk.stallFlushes();
