@@ -5,4 +5,4 @@ cd "$(dirname "$0")/../.."
 sources=(layers/console/src/main/resources/io/ostraka/console/web tests/acceptance/browser tests/acceptance/{,load-balancer/}*.cjs tests/ecosystem/apps/*.cjs tests/bench/console)
 tests/acceptance/node_modules/.bin/prettier --log-level warn --print-width 120 "${1:---check}" "${sources[@]}"
 tests/acceptance/node_modules/.bin/eslint --max-warnings 0 --config tests/acceptance/eslint.config.cjs "${sources[@]}"
-node tests/acceptance/ruff.cjs tests/ecosystem/apps/*.py tests/bench/search/*.py tests/deployment/*.py tests/acceptance/load-balancer/*.py
+node tests/acceptance/ruff.cjs tests/ecosystem/apps/*.py tests/bench/search/*.py tests/deployment/*.py tests/acceptance/{load-balancer,power}/*.py

@@ -18,6 +18,8 @@
  *       IncomingCheckpoint} knows the directory in which Ratis collects chunks, and {@code CheckpointChunks} their fields.
  *   <li>Ratis reads the first election timeout again for each election, and the step-down wait both before and after it requests
  *       the state machine. See {@code RaftConfig}.
+ *   <li>Ratis calls the state machine's {@code flush} on its log thread before each sync, and completes an append only after
+ *       its truncation and its last entry. {@code LogDirectory} knows the steps of a truncation.
  *   <li>A leader's first entry is a configuration, which Ratis reports before it reports the leader as ready.
  *   <li>A division implements {@code RaftServerAsynchronousProtocol}, and uses the writer of its term only through {@code
  *       RaftStorageMetadataFile}.
