@@ -37,6 +37,7 @@ final class MemberProcess implements FaultyNetwork.Endpoint, DurableState.Listen
     private volatile @Nullable RaftGroup group;
     private volatile @Nullable Throwable startFailure;
     private volatile boolean alive = true;
+    private volatile boolean reportedEnd;
 
     MemberProcess(SeededGroup run, UUID id, Path directory, PromiseChecker promises) {
         this.promises = promises;
@@ -125,6 +126,10 @@ final class MemberProcess implements FaultyNetwork.Endpoint, DurableState.Listen
     /** Checks this member's role and its log. The log is read in the background, because a stalled disk can lock it. */
     void check() {
         group().ifPresent(running -> {
+            if (running.hasEnded() && !reportedEnd) {
+                reportedEnd = true;
+                run.history.record("Ratis has closed " + name);
+            }
             running.leadership().ifPresent(leadership -> {
                 int size = stateSize();
                 if (alive) {

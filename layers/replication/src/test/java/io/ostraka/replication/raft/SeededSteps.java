@@ -88,10 +88,7 @@ final class SeededSteps {
                 announce("Break the channels of", drawMembers(random))
                         .forEach(member -> run.network.breakChannels(member.id));
             case HAND_OVER -> handOver(drawMember(random));
-            case START_ELECTION ->
-                announce("Start an election on", drawMember(random))
-                        .group()
-                        .ifPresent(group -> run.attempt(group.elections()::start));
+            case START_ELECTION -> startElection(drawMember(random));
             case CHANGE_MEMBERS -> {
                 membership.drawChange(random);
                 run.history.record("Want the members " + SeededMember.describe(membership.wanted()));
@@ -222,6 +219,16 @@ final class SeededSteps {
                 random.nextInt(4) / 20.0, random.nextInt(4) / 10.0, random.nextInt(4) / 5.0, 10 << random.nextInt(7));
         run.network.setFaults(announce("Disturb messages with", faults));
         after(random.nextInt(2 * FAULT_MILLIS), "Stop disturbing messages", () -> run.network.setFaults(Faults.NONE));
+    }
+
+    /** A replica set rejects a request to elect a non-voter, which Ratis would shut down. */
+    private void startElection(SeededMember member) {
+        announce("Start an election on", member).group().ifPresent(group -> run.attempt(() -> {
+            Membership known = group.membership();
+            if (known.isSettled() && known.members().contains(member.asMember(true)) && membership.wanted().contains(member.asMember(true))) {
+                group.elections().start();
+            }
+        }));
     }
 
     private void handOver(SeededMember successor) {
