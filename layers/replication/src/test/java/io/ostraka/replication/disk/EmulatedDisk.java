@@ -26,6 +26,7 @@ public final class EmulatedDisk implements AutoCloseable {
     private boolean stalled;
     private long delayMillis;
     private boolean failsNextSync;
+    private boolean ignoresLateSyncs;
     private int failedSyncs;
     private int waitingSyncs;
 
@@ -49,6 +50,11 @@ public final class EmulatedDisk implements AutoCloseable {
         mount = new Mount(this, tree, directory);
         InterceptingProvider.add(mount);
         return directory;
+    }
+
+    /** Lets the syncs of an ended process return without effect, so that it closes cleanly. The test must drop its replies. */
+    public synchronized void ignoreLateSyncs() {
+        ignoresLateSyncs = true;
     }
 
     /** Blocks all syncs until {@link #resume} or a cut. Writes still reach the page cache. */
@@ -115,6 +121,9 @@ public final class EmulatedDisk implements AutoCloseable {
     synchronized void sync(Mount caller, @Nullable CachedFile file) throws IOException {
         awaitDisk(caller);
         if (caller.isDetached()) {
+            if (ignoresLateSyncs) {
+                return;
+            }
             throw new IOException("The process has ended before its sync");
         }
         if (failsNextSync) {

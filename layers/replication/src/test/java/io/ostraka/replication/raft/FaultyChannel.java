@@ -79,8 +79,8 @@ final class FaultyChannel implements RaftTransport.Channel {
             var _ = receiver.answer(request);
         }
         if (!closed && transmit(receiver, sender) && answer.isPresent()) {
-            unanswered.remove(reply);
             reply.complete(answer.get());
+            unanswered.removeIf(CompletableFuture::isDone);
         }
     }
 

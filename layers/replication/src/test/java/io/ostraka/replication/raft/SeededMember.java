@@ -1,6 +1,5 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.core.file.Directories;
 import io.ostraka.replication.disk.EmulatedDisk;
 import io.ostraka.replication.raft.RunHistory.Count;
 import java.nio.file.Path;
@@ -20,7 +19,7 @@ final class SeededMember {
     private final SeededGroup run;
     private final PromiseChecker promises;
     private volatile @Nullable MemberProcess process;
-    private @Nullable Path directory;
+
     private int failedSyncsAtStart;
 
     SeededMember(SeededGroup run, int number, Path parent, long seed) {
@@ -28,6 +27,7 @@ final class SeededMember {
         id = new UUID(1, number);
         promises = new PromiseChecker(nameOf(id), run.history);
         disk = new EmulatedDisk(parent.resolve(nameOf(id)), seed);
+        disk.ignoreLateSyncs();
     }
 
     static String nameOf(UUID id) {
@@ -58,8 +58,8 @@ final class SeededMember {
     synchronized void start() {
         if (process == null && !run.isClosed()) {
             failedSyncsAtStart = disk.failedSyncs();
-            directory = disk.mount();
-            MemberProcess started = new MemberProcess(run, id, directory, promises);
+
+            MemberProcess started = new MemberProcess(run, id, disk.mount(), promises);
             process = started;
             run.attempt(() -> started.open(Optional.empty()));
         }
@@ -92,17 +92,11 @@ final class SeededMember {
     /** Ends the process. Its disk keeps the page cache. */
     synchronized void end(boolean hasPower) {
         MemberProcess ended = process;
-        Path used = directory;
-        if (ended != null && used != null) {
+        if (ended != null) {
             process = null;
             ended.end(hasPower);
             disk.kill();
-            run.attempt(() -> {
-                ended.close();
-                if (run.history.violation().isEmpty()) {
-                    Directories.delete(used);
-                }
-            });
+            run.attempt(ended::close);
         }
     }
 

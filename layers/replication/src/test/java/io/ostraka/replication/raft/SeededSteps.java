@@ -223,12 +223,16 @@ final class SeededSteps {
 
     /** A replica set rejects a request to elect a non-voter, which Ratis would shut down. */
     private void startElection(SeededMember member) {
-        announce("Start an election on", member).group().ifPresent(group -> run.attempt(() -> {
-            Membership known = group.membership();
-            if (known.isSettled() && known.members().contains(member.asMember(true)) && membership.wanted().contains(member.asMember(true))) {
-                group.elections().start();
-            }
-        }));
+        announce("Start an election on", member)
+                .group()
+                .ifPresent(group -> run.attempt(() -> {
+                    Membership known = group.membership();
+                    if (known.isSettled()
+                            && known.members().contains(member.asMember(true))
+                            && membership.wanted().contains(member.asMember(true))) {
+                        group.elections().start();
+                    }
+                }));
     }
 
     private void handOver(SeededMember successor) {
