@@ -95,6 +95,8 @@ class FailingDiskTest {
             });
             List<Host> cut = List.of(hosts.getFirst(), secondary);
             cut.forEach(Host::powerOff);
+            // Unmounting one disk can wait for the other.
+            cut.forEach(host -> host.disk().resume());
             cut.forEach(host -> host.powerOn(0, 0));
 
             secondary.start();
