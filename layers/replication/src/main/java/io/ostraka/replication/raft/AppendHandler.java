@@ -38,6 +38,7 @@ final class AppendHandler {
             throws IOException {
         List<TermIndex> positions = positions(request);
         divergence.check(division, request.getLeaderTerm(), positions);
+        divergence.checkOrigins(division, request);
         RaftLog log = division.getRaftLog();
         if (request.getEntriesCount() > 0 && log.contains(positions.getLast())) {
             return confirm(division, request, positions.getLast());

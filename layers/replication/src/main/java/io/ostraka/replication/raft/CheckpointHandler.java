@@ -3,12 +3,14 @@ package io.ostraka.replication.raft;
 import io.ostraka.replication.raft.patch.LogEdits;
 import java.io.IOException;
 import java.util.List;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotRequestProto;
 import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
 
 /** Stores the chunks of a leader's checkpoint, and confirms the last one once the checkpoint is on disk. Thread-safe. */
@@ -17,9 +19,12 @@ final class CheckpointHandler {
     private final DurabilityGate gate;
     private final LogDirectory directory;
     private final Divergence divergence;
+    private final Consumer<Throwable> onFailure;
     private boolean closed;
 
-    CheckpointHandler(DurabilityGate gate, LogDirectory directory, Divergence divergence) {
+    CheckpointHandler(
+            DurabilityGate gate, LogDirectory directory, Divergence divergence, Consumer<Throwable> onFailure) {
+        this.onFailure = onFailure;
         this.gate = gate;
         this.directory = directory;
         this.divergence = divergence;
@@ -38,7 +43,9 @@ final class CheckpointHandler {
         var chunk = request.getSnapshotChunk();
         TermIndex position = TermIndex.valueOf(chunk.getTermIndex());
         divergence.check(division, request.getLeaderTerm(), List.of(position));
-        if (chunk.getDone()) {
+        if (division.getRaftLog().contains(position)) {
+            commit(division.getRaftLog(), position);
+        } else if (chunk.getDone()) {
             removeConflictingEntries(division, position);
         }
         var reply = division.getRaftServer().installSnapshot(withSafeConfiguration(division, request));
@@ -48,18 +55,35 @@ final class CheckpointHandler {
         return reply;
     }
 
+    /** Makes Ratis decline a checkpoint that the log already reaches. Installing it would set the flush index back. */
+    private static void commit(RaftLog log, TermIndex checkpoint) throws IOException {
+        var _ = log.updateCommitIndex(checkpoint.getIndex(), checkpoint.getTerm(), /* isLeader= */ true);
+        if (log.getLastCommittedIndex() < checkpoint.getIndex()) {
+            throw new IOException("The log is busy");
+        }
+    }
+
     /**
      * Raft discards a log that conflicts with a checkpoint. Ratis does so only if the log ends before it, and would otherwise
      * replicate the uncommitted entries as a later leader.
      */
     private void removeConflictingEntries(RaftServer.Division division, TermIndex checkpoint) throws IOException {
         long index = checkpoint.getIndex();
-        TermIndex stored = division.getRaftLog().getTermIndex(index);
-        if (stored != null
-                && !stored.equals(checkpoint)
-                && index > division.getRaftLog().getLastCommittedIndex()) {
-            var _ = directory.truncate(index, () -> gate.awaitWrite(division, LogEdits.truncate(division, index)));
+        RaftLog log = division.getRaftLog();
+        if (log.getTermIndex(index) != null && index > log.getLastCommittedIndex()) {
+            var _ = directory.truncate(index, () -> truncate(division, index));
         }
+    }
+
+    /** Ratis ignores an I/O error of a truncation, which only the unchanged flush index reveals. */
+    private long truncate(RaftServer.Division division, long index) throws IOException {
+        long last = gate.awaitWrite(division, LogEdits.truncate(division, index));
+        if (division.getRaftLog().getFlushIndex() >= index) {
+            IOException failure = new IOException("Cannot truncate the Raft log at entry " + index);
+            onFailure.accept(failure);
+            throw failure;
+        }
+        return last;
     }
 
     /** Ratis adopts and stores the configuration of every chunk, even of one that it rejects as outdated. */

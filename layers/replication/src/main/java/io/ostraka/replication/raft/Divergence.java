@@ -5,9 +5,13 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.statemachine.SnapshotInfo;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -44,13 +48,35 @@ public final class Divergence {
         }
         for (TermIndex entry : leaderEntries) {
             if (conflict(committed, entry)) {
-                throw stop(committed, entry);
+                throw stop("It has committed " + describe(committed) + ", but the primary has " + describe(entry));
             }
         }
     }
 
+    /** Marks and fails this member, and throws, if a request shows that another leader has used one of its terms. */
+    void checkOrigins(RaftServer.Division division, AppendEntriesRequestProto request) throws IOException {
+        if (request.getLeaderTerm() < division.getInfo().getCurrentTerm()) {
+            return;
+        }
+        RaftLog log = division.getRaftLog();
+        long end = log.getNextIndex();
+        Stream<EntryOrigin> repeated = request.getEntriesList().stream()
+                .takeWhile(entry -> entry.getIndex() < end)
+                .map(EntryOrigin::of);
+        Optional<EntryOrigin> conflict = Stream.concat(EntryOrigin.in(request).stream(), repeated)
+                .filter(origin -> origin.conflictsWith(log))
+                .findFirst();
+        if (conflict.isPresent()) {
+            throw stop("Its " + describe(conflict.get().position()) + " differs from the primary's");
+        }
+    }
+
+    private static String describe(TermIndex entry) {
+        return "entry " + entry.getIndex() + " of term " + entry.getTerm();
+    }
+
     /** Terms never decrease along a log. */
-    static boolean conflict(TermIndex committed, TermIndex other) {
+    private static boolean conflict(TermIndex committed, TermIndex other) {
         return (other.getIndex() <= committed.getIndex() && other.getTerm() > committed.getTerm())
                 || (other.getIndex() >= committed.getIndex() && other.getTerm() < committed.getTerm());
     }
@@ -64,11 +90,9 @@ public final class Divergence {
                 : division.getRaftLog().getTermIndex(index);
     }
 
-    private IOException stop(TermIndex committed, TermIndex entry) {
+    private IOException stop(String evidence) {
         RaftFailure failure = new RaftFailure(
-                "This member has diverged from the primary. It has committed entry " + committed.getIndex()
-                        + " of term " + committed.getTerm() + ", but the primary has entry " + entry.getIndex()
-                        + " of term " + entry.getTerm()
+                "This member has diverged from the primary. " + evidence
                         + ". Its next start keeps its files, which may hold acknowledged writes that the other members"
                         + " have lost, and resyncs it. " + REMEDY,
                 null);

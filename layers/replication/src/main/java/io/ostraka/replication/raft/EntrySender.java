@@ -65,6 +65,11 @@ final class EntrySender {
         List<LogEntryProto> entries = read(first);
         var request = appender.getLeaderState()
                 .newAppendEntriesRequestProto(follower, entries, previous, CallId.getAndIncrement());
+        if (!matched) {
+            var comparing = request.toBuilder();
+            EntryOrigin.lastBefore(appender.getRaftLog(), first).ifPresent(origin -> origin.addTo(comparing));
+            request = comparing.build();
+        }
         if (previous == null) {
             // Without a previous entry, Ratis lets the follower commit one entry more than it has compared.
             request = request.toBuilder()

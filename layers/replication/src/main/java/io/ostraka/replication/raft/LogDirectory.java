@@ -7,7 +7,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
 import java.util.List;
-import java.util.Optional;
+import java.util.OptionalLong;
 import org.apache.ratis.util.function.CheckedSupplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +50,7 @@ final class LogDirectory {
         truncating = true;
         try {
             T result = operation.get();
+            syncShortened(index);
             endTruncation(group);
             return result;
         } finally {
@@ -62,21 +63,33 @@ final class LogDirectory {
         return truncating;
     }
 
+    private void syncShortened(long index) throws IOException {
+        for (SegmentFile segment : SegmentFile.list(group)) {
+            if (segment.last().equals(OptionalLong.of(index - 1))) {
+                Durable.sync(segment.path());
+            }
+        }
+    }
+
     private static void endTruncation(Path group) throws IOException {
         Durable.sync(group.resolve("current"));
         Files.delete(group.resolve(TRUNCATION));
         Durable.sync(group);
     }
 
-    /** Removes the gap, or renames the shortened segment, that a crash during a truncation has left. Idempotent. */
-    static void recoverTruncation(Path group) throws IOException {
+    /**
+     * Removes the gap, or renames the shortened segment, that a crash during a truncation has left. Idempotent.
+     *
+     * @param appliedIndex a marker up to this index is left over from a request that failed, and is ignored
+     */
+    static void recoverTruncation(Path group, long appliedIndex) throws IOException {
         Path marker = group.resolve(TRUNCATION);
         if (Files.notExists(marker)) {
             return;
         }
-        Optional<String> index = CheckedFile.read(marker);
-        if (index.isPresent()) {
-            repairFrom(group, Long.parseLong(index.get()));
+        long index = CheckedFile.read(marker).map(Long::parseLong).orElse(appliedIndex);
+        if (index > appliedIndex) {
+            repairFrom(group, index);
         }
         endTruncation(group);
     }

@@ -44,13 +44,14 @@ final class LogRecovery {
      */
     static long run(Path group, UUID incarnation, ReplicatedState state) throws IOException {
         removeIncompleteFiles(group);
-        LogDirectory.recoverTruncation(group);
         Optional<LogBase> base = LogBase.newest(group);
         long baseIndex = base.map(found -> found.at().getIndex()).orElse(-1L);
         LogPosition applied = state.applied();
         long appliedIndex =
                 Math.max(requiredIndex(applied, incarnation), requiredIndex(state.highestApplied(), incarnation));
-        Log log = inspect(group, baseIndex, Math.max(baseIndex, appliedIndex));
+        long syncedIndex = Math.max(baseIndex, appliedIndex);
+        LogDirectory.recoverTruncation(group, syncedIndex);
+        Log log = inspect(group, baseIndex, syncedIndex);
         boolean sameGroup = applied.incarnation().equals(incarnation);
         if (!sameGroup
                 && applied.index() > 0

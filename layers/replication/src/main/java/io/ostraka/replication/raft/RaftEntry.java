@@ -97,6 +97,12 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
                 : 0;
     }
 
+    /** Returns the origin of a log entry, or 0 for one of Ratis's own. */
+    static long origin(LogEntryProto logged) {
+        var data = logged.getStateMachineLogEntry().getLogData();
+        return data.size() < HEADER ? 0 : header(data.asReadOnlyByteBuffer()).origin;
+    }
+
     private long batchGrowthBytes() {
         return (number >>> SEQUENCE_BITS) * GROWTH_UNIT_BYTES;
     }

@@ -196,7 +196,7 @@ public final class RaftGroup implements ReplicaGroup {
         RatisClient client = new RatisClient(server, groupId);
         monitor = new LeaderMonitor(
                 settings.name(), server, context, settings.electionTimeoutMillis(), events::notifyWatchers);
-        requests = new RaftRequestHandler(server, context, monitor, new Divergence(settings.folder(), this::fail));
+        requests = new RaftRequestHandler(server, context, monitor, settings.folder(), this::fail);
         BatchSubmitter batches = new BatchSubmitter(
                 client,
                 queue,

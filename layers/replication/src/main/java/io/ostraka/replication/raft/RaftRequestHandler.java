@@ -5,11 +5,13 @@ import io.ostraka.replication.raft.patch.JointConfiguration;
 import io.ostraka.replication.raft.patch.LastEntry;
 import io.ostraka.replication.raft.patch.OutdatedVoter;
 import java.io.IOException;
+import java.nio.file.Path;
 import java.util.Collection;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.LockSupport;
+import java.util.function.Consumer;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.proto.RaftProtos.InstallSnapshotReplyProto;
@@ -42,12 +44,18 @@ final class RaftRequestHandler {
     private final CheckpointHandler checkpoints;
     private volatile Set<UUID> configuredMembers = Set.of();
 
-    RaftRequestHandler(RaftServer server, RaftContext context, LeaderMonitor leader, Divergence divergence) {
+    RaftRequestHandler(
+            RaftServer server,
+            RaftContext context,
+            LeaderMonitor leader,
+            Path directory,
+            Consumer<Throwable> onFailure) {
         this.server = server;
         this.context = context;
         this.leader = leader;
+        Divergence divergence = new Divergence(directory, onFailure);
         appends = new AppendHandler(context.gate(), context.files().directory(), divergence);
-        checkpoints = new CheckpointHandler(context.gate(), context.files().directory(), divergence);
+        checkpoints = new CheckpointHandler(context.gate(), context.files().directory(), divergence, onFailure);
         handover = new StalledHandover(context);
         rpc = (MemberRpc) server.getServerRpc();
     }

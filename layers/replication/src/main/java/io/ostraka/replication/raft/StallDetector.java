@@ -11,6 +11,29 @@ final class StallDetector {
     /** Five seconds at the default heartbeat interval. */
     static final int STALL_SAMPLES = 20;
 
+    /** The first entry of a segment waits for the syncs of its header, its directory and itself. */
+    private static final int SYNCS_PER_ENTRY = 3;
+
+    /** Measures how many samples the last advance of an index took. */
+    private static final class Pace {
+        private long index;
+        private int waiting;
+        private int lastSamples;
+
+        void sample(long reached, long lastIndex) {
+            if (reached != index) {
+                index = reached;
+                lastSamples = waiting;
+                waiting = 0;
+            } else if (reached < lastIndex) {
+                waiting++;
+            }
+        }
+    }
+
+    private final Pace ownPace = new Pace();
+    private final Pace majorityPace = new Pace();
+
     private long awaitedIndex = -1;
     private long awaitedRequest;
     private volatile int waitingSamples;
@@ -46,9 +69,13 @@ final class StallDetector {
      *
      * @param majorityIndex the last entry that a majority has on disk, not counting the leader
      */
-    boolean trailsMajority(long flushIndex, long majorityIndex) {
+    boolean trailsMajority(long lastIndex, long flushIndex, long majorityIndex) {
+        ownPace.sample(flushIndex, lastIndex);
+        majorityPace.sample(majorityIndex, lastIndex);
+        // Equally slow disks do not sync the same entries together, so the leader can be whole syncs behind.
+        long allowed = STALL_SAMPLES + (long) SYNCS_PER_ENTRY * Math.min(ownPace.lastSamples, majorityPace.lastSamples);
         if (flushIndex < Math.min(replicatedIndex, majorityIndex)) {
-            if (++behindSamples < STALL_SAMPLES) {
+            if (++behindSamples < allowed) {
                 return false;
             }
             // The member stays unelectable until it has synced this entry, even if it has synced earlier ones

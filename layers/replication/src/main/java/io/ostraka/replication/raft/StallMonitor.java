@@ -15,6 +15,7 @@ import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -34,7 +35,8 @@ final class StallMonitor implements AutoCloseable {
     private final Elections elections;
     private final PrimaryRole primary;
     private final Thread thread;
-    private long reportedTerm = -1;
+    private @Nullable Thread steppingDown;
+    private volatile long reportedTerm = -1;
     private volatile boolean closed;
 
     StallMonitor(
@@ -78,8 +80,13 @@ final class StallMonitor implements AutoCloseable {
         int majority = self.getRaftConf().getCurrentPeers().size() / 2 + 1;
         boolean replaceable = self.getInfo().isLeader() && followers.size() >= majority;
         long majorityIndex = replaceable ? followers.get(majority - 1).matchIndex() : RaftLog.INVALID_LOG_INDEX;
-        if (stall.trailsMajority(log.getFlushIndex(), majorityIndex)) {
-            stepDown(self, followers, majorityIndex);
+        if (stall.trailsMajority(last, log.getFlushIndex(), majorityIndex)) {
+            if (steppingDown == null || !steppingDown.isAlive()) {
+                steppingDown = Thread.ofPlatform()
+                        .daemon()
+                        .name("stall-step-down-" + settings.name())
+                        .start(() -> stepDown(self, followers, majorityIndex));
+            }
         } else if (replaceable && stall.needsProbe(last)) {
             probe(self);
         }
@@ -109,7 +116,7 @@ final class StallMonitor implements AutoCloseable {
         }
     }
 
-    /** Steps that log, or that read priorities from the store, come late, because they can wait for the same disk. */
+    /** Runs on a thread of its own, because reading priorities from the store and logging can wait for the same disk. */
     private void stepDown(RaftServer.Division self, List<Voter> followers, long majorityIndex) {
         long term = self.getInfo().getCurrentTerm();
         var _ = elections.transfer(Optional.empty(), context.times().request());
@@ -124,7 +131,7 @@ final class StallMonitor implements AutoCloseable {
             LogEvent.log(
                     LOG.atError(),
                     20_009_700,
-                    "Stepping down because the disk of {directory} has stalled: it has not synced log entry {index}, which a majority has had for {millis} ms. See docs/runbooks/stalled-disk.md",
+                    "Stepping down because the disk of {directory} has stalled: it has not synced log entry {index}, which a majority has had for at least {millis} ms. See docs/runbooks/stalled-disk.md",
                     settings.folder(),
                     majorityIndex,
                     StallDetector.STALL_SAMPLES * context.times().heartbeat());
@@ -135,7 +142,7 @@ final class StallMonitor implements AutoCloseable {
     private boolean nominate(RaftPeerId successor, long term, long index) {
         try {
             return elections.requestElection(successor, term, index);
-        } catch (IOException e) {
+        } catch (IOException | RaftFailure e) {
             LOG.debug("{} cannot take over", successor, e);
             return false;
         }

@@ -81,10 +81,14 @@ class FollowerSafetyTest extends RaftFixture {
     }
 
     private static List<LogEntryProto> entries(long term, long first, long last) {
+        return entries(term, first, last, /* origin= */ 1);
+    }
+
+    private static List<LogEntryProto> entries(long term, long first, long last, long origin) {
         return LongStream.rangeClosed(first, last)
                 .mapToObj(index -> {
                     List<byte[]> proposal = List.of((term + "/" + index).getBytes(UTF_8));
-                    byte[] data = RaftEntry.of(term, 1, index, proposal, RaftConfig.PART_BYTES)
+                    byte[] data = RaftEntry.of(term, origin, index, proposal, RaftConfig.PART_BYTES)
                             .getFirst()
                             .encode();
                     return LogEntryProto.newBuilder()
@@ -217,6 +221,23 @@ class FollowerSafetyTest extends RaftFixture {
         restart();
         assertThat(follower.group.division().getRaftLog().getStartIndex()).isEqualTo(6);
         assertThat(follower.state.texts()).startsWith("saved");
+    }
+
+    @Test
+    void aCheckpointThatTheLogAlreadyReachesIsDeclined() throws Exception {
+        append(1, at(1, 0), 2, entries(1, 1, 9));
+        install(at(1, 5));
+        assertThat(append(1, at(1, 9), 10, entries(1, 10, 10)).getMatchIndex()).isEqualTo(10);
+        until(() -> follower.state.texts().size() == 10);
+        assertThat(follower.state.restores()).isZero();
+    }
+
+    @Test
+    void anotherLeadersEntriesOfTheSameTermShowThatTheMemberHasDiverged() throws Exception {
+        append(1, at(1, 0), 9, entries(1, 1, 9));
+        assertThatThrownBy(() -> append(1, at(1, 0), 2, entries(1, 1, 2, /* origin= */ 2)))
+                .hasMessageContaining("entry 1 of term 1 differs");
+        assertDiverged();
     }
 
     private void assertDiverged() {

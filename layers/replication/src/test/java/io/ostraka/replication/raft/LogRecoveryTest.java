@@ -136,6 +136,14 @@ class LogRecoveryTest {
     }
 
     @Test
+    void aMarkerFromBeforeTheLogsBaseDeletesNothing() throws IOException {
+        Files.createDirectories(group.resolve("sm/flushed_1_99_0"));
+        Files.write(current.resolve("log_inprogress_100"), segment(100, 101));
+        CheckedFile.replace(group.resolve("truncation"), "5");
+        assertThat(recover()).containsExactly("log_inprogress_100");
+    }
+
+    @Test
     void theEntriesThatFollowAFinishedTruncationStay() throws IOException {
         Files.write(current.resolve("log_0-4"), segment(0, 4));
         Files.write(current.resolve("log_5-6"), segment(5, 6));

@@ -9,11 +9,29 @@ import org.junit.jupiter.api.Test;
 class StallDetectorTest {
     private final StallDetector detector = new StallDetector();
 
+    private boolean stepsDownWithin(int samples, long last, long flushed, long majority) {
+        return IntStream.range(0, samples).anyMatch(_ -> detector.trailsMajority(last, flushed, majority));
+    }
+
+    @Test
+    void aLeaderMayBeOneSyncBehindDisksThatAreAsSlow() {
+        int sync = 2 * STALL_SAMPLES;
+        assertThat(stepsDownWithin(sync, 3, 1, 1)).isFalse();
+        assertThat(stepsDownWithin(sync, 3, 2, 3)).isFalse();
+        assertThat(stepsDownWithin(3 * sync, 3, 2, 3)).as("but not for good").isTrue();
+    }
+
+    @Test
+    void anOutageOfTheFollowersDoesNotExcuseAStalledLeader() {
+        assertThat(stepsDownWithin(100 * STALL_SAMPLES, 3, 1, 1)).isFalse();
+        assertThat(stepsDownWithin(STALL_SAMPLES + 1, 3, 1, 3)).isTrue();
+    }
+
     @Test
     void aDiskThatIsAlwaysALittleBehindHasNotStalled() {
         for (int index = 0; index < 10 * STALL_SAMPLES; index++) {
             detector.sample(index + 5, index, index);
-            assertThat(detector.trailsMajority(index, index + 5)).isFalse();
+            assertThat(detector.trailsMajority(index + 5, index, index + 5)).isFalse();
             assertThat(detector.isStalled()).isFalse();
         }
     }
@@ -21,10 +39,8 @@ class StallDetectorTest {
     @Test
     void aLeaderThatTrailsStaysStalledUntilItHasSyncedTheEntry() {
         detector.sample(9, 7, 0);
-        for (int i = 0; i < STALL_SAMPLES; i++) {
-            assertThat(detector.trailsMajority(7, 9)).isFalse();
-        }
-        assertThat(detector.trailsMajority(8, 9)).isTrue();
+        assertThat(stepsDownWithin(STALL_SAMPLES, 9, 7, 9)).isFalse();
+        assertThat(detector.trailsMajority(9, 8, 9)).isTrue();
         detector.sample(9, 8, 0);
         assertThat(detector.isStalled()).isTrue();
         detector.sample(9, 9, 0);

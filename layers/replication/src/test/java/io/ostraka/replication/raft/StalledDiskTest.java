@@ -108,7 +108,7 @@ class StalledDiskTest extends RaftFixture {
     }
 
     @Test
-    void disksThatAreAllSlowCauseNoElection() throws Exception {
+    void disksThatAllStallCauseNoElection() throws Exception {
         disks.values().forEach(EmulatedDisk::stall);
         var outcome = propose("slow");
         outlastAStall();
@@ -130,8 +130,18 @@ class StalledDiskTest extends RaftFixture {
     }
 
     @Test
-    void aLargeWriteThatTheLeaderSyncsLastCausesNoElection() throws Exception {
-        disks.get(leader).delaySyncs(4 * times.heartbeat());
+    void disksThatAreAllSlowerThanAStallCauseNoElection() throws Exception {
+        disks.values().forEach(disk -> disk.delaySyncs((StallDetector.STALL_SAMPLES + 4) * times.heartbeat()));
+        var _ = propose("first");
+        until(() -> disks.get(leader).waitingSyncs() > 0);
+        var _ = propose("second");
+        assertAppliedWithoutElection(propose("third"));
+        assertAppliedWithoutElection(propose("fourth"));
+    }
+
+    @Test
+    void aLargeWriteThatTakesLongerThanAStallCausesNoElection() throws Exception {
+        disks.values().forEach(disk -> disk.delaySyncs(2 * times.heartbeat()));
         assertAppliedWithoutElection(propose("x".repeat(12 * RaftConfig.PART_BYTES)));
     }
 

@@ -12,7 +12,7 @@
  *   <li>Each check of the leader's majority calls {@code LogAppender.getFollower} first. {@code PipelinedAppender} refreshes the
  *       follower's last reply and ends its initial sync there.
  *   <li>Ratis ignores {@code timeoutMs} and {@code toLeader} in the header of an append. Our heartbeats use them for the election
- *       timeout and to report an interim leader.
+ *       timeout and to report an interim leader. It also ignores {@code repliedCallIds}, which {@code EntryOrigin} uses.
  *   <li>{@code SegmentFile} and {@code LogRecovery} know the names and records of log segments. {@code TermFile}, {@code Votes}
  *       and {@code KeptConfiguration} know {@code current/raft-meta} and {@code current/raft-meta.conf}. {@code
  *       IncomingCheckpoint} knows the directory in which Ratis collects chunks, and {@code CheckpointChunks} their fields.
