@@ -11,6 +11,9 @@ final class StallDetector {
     /** Five seconds at the default heartbeat interval. */
     static final int STALL_SAMPLES = 20;
 
+    /** One long outage of all disks must not excuse a later stall for as long. */
+    static final int MAX_STALL_SAMPLES = 6 * STALL_SAMPLES;
+
     /** The first entry of a segment waits for the syncs of its header, its directory and itself. */
     private static final int SYNCS_PER_ENTRY = 3;
 
@@ -25,7 +28,7 @@ final class StallDetector {
                 index = reached;
                 lastSamples = waiting;
                 waiting = 0;
-            } else if (reached < lastIndex) {
+            } else if (reached >= 0 && reached < lastIndex) {
                 waiting++;
             }
         }
@@ -67,7 +70,7 @@ final class StallDetector {
     /**
      * Samples a leader, and returns whether it must step down.
      *
-     * @param majorityIndex the last entry that a majority has on disk, not counting the leader
+     * @param majorityIndex the last entry that a majority has on disk, not counting the leader; -1 on a follower
      */
     boolean trailsMajority(long lastIndex, long flushIndex, long majorityIndex) {
         ownPace.sample(flushIndex, lastIndex);
@@ -75,7 +78,7 @@ final class StallDetector {
         // Equally slow disks do not sync the same entries together, so the leader can be whole syncs behind.
         long allowed = STALL_SAMPLES + (long) SYNCS_PER_ENTRY * Math.min(ownPace.lastSamples, majorityPace.lastSamples);
         if (flushIndex < Math.min(replicatedIndex, majorityIndex)) {
-            if (++behindSamples < allowed) {
+            if (++behindSamples < Math.min(allowed, MAX_STALL_SAMPLES)) {
                 return false;
             }
             // The member stays unelectable until it has synced this entry, even if it has synced earlier ones

@@ -85,6 +85,7 @@ final class StallMonitor implements AutoCloseable {
                 steppingDown = Thread.ofPlatform()
                         .daemon()
                         .name("stall-step-down-" + settings.name())
+                        .uncaughtExceptionHandler((_, e) -> LOG.debug("The step-down will be retried", e))
                         .start(() -> stepDown(self, followers, majorityIndex));
             }
         } else if (replaceable && stall.needsProbe(last)) {
@@ -153,5 +154,6 @@ final class StallMonitor implements AutoCloseable {
         closed = true;
         LockSupport.unpark(thread);
         RaftGroup.join(thread);
+        Optional.ofNullable(steppingDown).ifPresent(RaftGroup::join);
     }
 }

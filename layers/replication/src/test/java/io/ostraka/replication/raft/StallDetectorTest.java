@@ -22,6 +22,19 @@ class StallDetectorTest {
     }
 
     @Test
+    void aLongOutageOfAllDisksExcusesALaterStallOnlyUpToALimit() {
+        assertThat(stepsDownWithin(100 * STALL_SAMPLES, 3, 1, 1)).isFalse();
+        assertThat(stepsDownWithin(StallDetector.MAX_STALL_SAMPLES + 1, 3, 2, 3))
+                .isTrue();
+    }
+
+    @Test
+    void aSlowSyncAsAFollowerDoesNotExcuseANewLeader() {
+        assertThat(stepsDownWithin(100 * STALL_SAMPLES, 2, 1, -1)).isFalse();
+        assertThat(stepsDownWithin(STALL_SAMPLES + 1, 3, 2, 3)).isTrue();
+    }
+
+    @Test
     void anOutageOfTheFollowersDoesNotExcuseAStalledLeader() {
         assertThat(stepsDownWithin(100 * STALL_SAMPLES, 3, 1, 1)).isFalse();
         assertThat(stepsDownWithin(STALL_SAMPLES + 1, 3, 1, 3)).isTrue();
