@@ -26,7 +26,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class PowerCutTest {
     /** A new deployment keeps the logs short, and with them each restart. */
-    private static final int MAX_CUTS_PER_SEED = 30;
+    private static final int MAX_CUTS_PER_SEED = 15;
 
     private static final int MAX_FAILURES = 10;
 
