@@ -2,7 +2,6 @@ package io.ostraka.core.file;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
-import static org.junit.jupiter.api.Assumptions.assumeFalse;
 
 import java.io.IOException;
 import java.nio.file.FileAlreadyExistsException;
@@ -36,7 +35,6 @@ class DurableTest {
     void aDirectoryIsCreatedInAParentThatCannotBeRead() throws IOException {
         Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("-wx------"));
         try {
-            assumeFalse(Files.isReadable(root), "the superuser can read any directory");
             assertThat(Durable.createDirectories(root.resolve("a/b"))).isDirectory();
         } finally {
             Files.setPosixFilePermissions(root, PosixFilePermissions.fromString("rwx------"));

@@ -5,6 +5,7 @@ import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.TimeoutException;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.LockSupport;
 import java.util.concurrent.locks.ReentrantLock;
 import org.apache.ratis.server.RaftServer;
@@ -28,7 +29,7 @@ final class DurabilityGate {
     /** Keeps requests from piling up behind Ratis's lock, which it holds while it writes a term. */
     private final ReentrantLock termOrder = new ReentrantLock(/* fair= */ true);
 
-    private volatile long admitted;
+    private final AtomicLong admitted = new AtomicLong();
     private volatile boolean closed;
 
     DurabilityGate(RaftFiles files, RaftTimes times) {
@@ -45,7 +46,7 @@ final class DurabilityGate {
     <T> T withSyncedLog(RaftLog log, CheckedSupplier<T, IOException> request) throws IOException {
         acquire(logOrder);
         try {
-            admitted++;
+            admitted.incrementAndGet();
             awaitSync(log);
             T reply = request.get();
             awaitSync(log);
@@ -133,7 +134,7 @@ final class DurabilityGate {
 
     /** Returns a number that identifies the request that is using the log, or 0 if there is none. */
     long currentRequest() {
-        return logOrder.isLocked() ? admitted : 0;
+        return logOrder.isLocked() ? admitted.get() : 0;
     }
 
     /** Rejects all further requests. After a failed write, the flush index no longer shows what is on disk. */

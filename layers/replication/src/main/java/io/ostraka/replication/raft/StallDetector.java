@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import java.util.concurrent.atomic.AtomicInteger;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,7 +40,7 @@ final class StallDetector {
 
     private long awaitedIndex = -1;
     private long awaitedRequest;
-    private volatile int waitingSamples;
+    private final AtomicInteger waitingSamples = new AtomicInteger();
 
     private long replicatedIndex = -1;
     private int behindSamples;
@@ -50,21 +51,21 @@ final class StallDetector {
     /** Samples any member. {@code request} identifies the request that is using the log, and is 0 without one. */
     void sample(long lastIndex, long flushIndex, long request) {
         if (flushIndex < Math.min(awaitedIndex, lastIndex) || (request != 0 && request == awaitedRequest)) {
-            waitingSamples = waitingSamples + 1;
+            waitingSamples.incrementAndGet();
         } else {
             awaitedIndex = lastIndex;
             awaitedRequest = request;
-            waitingSamples = 0;
+            waitingSamples.set(0);
         }
     }
 
     /** Returns for how many samples the same write has been waiting for the disk. */
     int waitingSamples() {
-        return waitingSamples;
+        return waitingSamples.get();
     }
 
     boolean isStalled() {
-        return waitingSamples >= STALL_SAMPLES;
+        return waitingSamples.get() >= STALL_SAMPLES;
     }
 
     /**
@@ -84,7 +85,7 @@ final class StallDetector {
             // The member stays unelectable until it has synced this entry, even if it has synced earlier ones
             // meanwhile.
             awaitedIndex = Math.max(awaitedIndex, replicatedIndex);
-            waitingSamples = Math.max(waitingSamples, behindSamples);
+            waitingSamples.accumulateAndGet(behindSamples, Math::max);
             return true;
         }
         replicatedIndex = majorityIndex;
