@@ -62,7 +62,9 @@ final class MemberProcess implements FaultyNetwork.Endpoint, DurableState.Listen
             group = opened;
             if (alive) {
                 run.history.record(name + " has started: " + this);
-                listen(opened.elections().term(), opened.log().end().index());
+                // A removed member can close its log at once, and then only the flush index is readable.
+                long lastIndex = Math.max(0, opened.division().getRaftLog().getFlushIndex());
+                listen(opened.elections().term(), lastIndex);
             }
         } catch (RuntimeException e) {
             startFailure = e;
