@@ -21,6 +21,7 @@ import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -226,7 +227,8 @@ public final class Router implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(settings);
-        dispatcher.runScriptsWith(parts.scripts().apply(services.shards()::dataFormat));
+        dispatcher.runScriptsWith(
+                parts.scripts().apply(operation -> services.shards().dataFormat(DataFormat.SCRIPTS, operation)));
         parts.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.timeWith(monitor.traffic());

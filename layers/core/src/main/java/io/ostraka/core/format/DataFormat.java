@@ -72,13 +72,15 @@ public enum DataFormat {
     /** Earlier releases created databases that differ only in case, and programs may drop and recreate them. */
     DISTINCT_DATABASE_NAMES(8),
     /** Earlier releases can run neither a view with a script nor a shard's part of a query with one. */
-    SCRIPTS(8);
+    SCRIPTS(8),
+    /** Oplog entries name the multi-document statement that wrote them. */
+    WRITE_IDS(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;
 
     /** The newest version that this release reads and writes. */
-    public static final int LATEST = 8;
+    public static final int LATEST = 9;
 
     private final int since;
 

@@ -89,9 +89,9 @@ public final class Shards {
         return timeEncoding;
     }
 
-    /** Returns the data format of the config servers, which change it last. It asks them unless the latest is known. */
-    public int dataFormat(Operation operation) {
-        if (dataFormat < DataFormat.LATEST) {
+    /** Returns the data format of the config servers, which change it last. It asks them unless the known one allows {@code needed}. */
+    public int dataFormat(DataFormat needed, Operation operation) {
+        if (!needed.isAllowedIn(dataFormat)) {
             refresh(operation);
         }
         return dataFormat;

@@ -104,12 +104,16 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
         replace(POSITIONS, new BsonDocument(lease.toString(), logs).toJson());
     }
 
-    /** Finishes the backup. The files that it names must have been stored. */
-    public void write() throws IOException {
+    /**
+     * Finishes the backup. The files that it names must have been stored.
+     *
+     * @param serverFormat the newest data format that a replica set has reported
+     */
+    public void write(int serverFormat) throws IOException {
         writePositions();
-        // Until the servers enable a newer format, the previous release can restore the backup.
-        int dataFormat =
-                scale().signedAfter().isPresent() ? DataFormat.LATEST : DataFormat.SIGNED_INCREMENTS.since() - 1;
+        // Until the servers enable a newer format, the previous release can restore the backup. Older servers report
+        // none.
+        int dataFormat = Math.max(serverFormat, DataFormat.SIGNED_INCREMENTS.since() - 1);
         BsonArray sets = new BsonArray(parts.stream()
                 .map(part -> new BsonDocument("shard", new BsonString(part.shard()))
                         .append("replicaSet", new BsonString(part.replicaSet()))

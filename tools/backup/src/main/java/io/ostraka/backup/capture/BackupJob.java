@@ -243,7 +243,7 @@ public final class BackupJob {
                 backup.poll();
                 manifest = backup.manifest();
             } while (manifest.range().last().compareTo(manifest.range().first()) < 0);
-            manifest.write();
+            manifest.write(backup.dataFormat());
             reporter.result("Copied " + Reporter.megabytes(copier.downloadedBytes()) + " for checkpoints of "
                     + Reporter.megabytes(manifest.files().stream()
                             .mapToLong(StoredFile::size)

@@ -28,6 +28,7 @@ final class LogArchiver {
     private final String replicaSet;
     private final RedoFile file;
     private Manifest.Log log;
+    private int dataFormat = DataFormat.FIRST;
     private @Nullable RedoWriter writer;
 
     LogArchiver(Deployment deployment, UUID lease, String shard, String replicaSet, RedoFile file, Manifest.Log log) {
@@ -45,6 +46,10 @@ final class LogArchiver {
 
     BsonTimestamp time() {
         return log.time();
+    }
+
+    int dataFormat() {
+        return dataFormat;
     }
 
     Manifest.Part part(Manifest.Checkpoint checkpoint) {
@@ -74,10 +79,10 @@ final class LogArchiver {
         }
         writer.sync();
         // The format was enabled at some time since the previous poll. Releases before format 8 report none.
-        int format =
+        dataFormat =
                 reply.getInt32("dataFormat", new BsonInt32(DataFormat.FIRST)).getValue();
         Optional<BsonTimestamp> signedAfter = log.signedAfter()
-                .or(() -> Optional.of(log.time()).filter(_ -> DataFormat.SIGNED_INCREMENTS.isAllowedIn(format)));
+                .or(() -> Optional.of(log.time()).filter(_ -> DataFormat.SIGNED_INCREMENTS.isAllowedIn(dataFormat)));
         log = new Manifest.Log(log.start(), end, time, signedAfter);
     }
 

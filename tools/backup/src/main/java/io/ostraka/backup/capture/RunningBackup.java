@@ -86,6 +86,11 @@ final class RunningBackup {
         return Collections.max(logs.stream().map(LogArchiver::time).toList());
     }
 
+    /** Returns the newest data format that the last poll found. */
+    int dataFormat() {
+        return Collections.max(logs.stream().map(LogArchiver::dataFormat).toList());
+    }
+
     /** Describes what has been archived. The checkpoints must have been copied. */
     Manifest manifest() {
         return new Manifest(
