@@ -360,6 +360,7 @@ public final class Dispatcher {
                 started,
                 new CompletableFuture<>(),
                 writes);
+        WriteIds.assign(command, operation, time);
         var _ = killed.thenAccept(reason -> {
             if (!operation.outlivesClient()) {
                 operation.kill(reason);

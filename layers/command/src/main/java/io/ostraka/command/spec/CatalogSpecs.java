@@ -26,6 +26,7 @@ import io.ostraka.command.request.catalog.ListIndexesRequest;
 import io.ostraka.command.request.catalog.RenameRequest;
 import io.ostraka.command.request.catalog.SearchIndexRequest;
 import io.ostraka.command.request.catalog.SnapshotCatalogRequest;
+import io.ostraka.command.request.read.ListWritesRequest;
 import io.ostraka.command.request.read.PlanCacheRequest;
 import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
@@ -65,6 +66,9 @@ public final class CatalogSpecs {
                     "snapshotCatalog", database("listCollections", READ))
             .withParser(SnapshotCatalogRequest::parse)
             .with(CommandTrait.AT_SNAPSHOT);
+
+    public static final CommandSpec<ListWritesRequest> LIST_WRITES =
+            CommandSpec.of("listWrites", database("changeStream", READ)).withParser(ListWritesRequest::parse);
 
     public static final CommandSpec<PlanCacheRequest> PLAN_CACHE_CLEAR =
             CommandSpec.of("planCacheClear", read("planCacheWrite")).withParser(PlanCacheRequest::parse);

@@ -73,7 +73,7 @@ public enum DataFormat {
     DISTINCT_DATABASE_NAMES(8),
     /** Earlier releases can run neither a view with a script nor a shard's part of a query with one. */
     SCRIPTS(8),
-    /** Oplog entries name the multi-document statement that wrote them. */
+    /** Oplog entries name the command that wrote them, if it can write several documents. */
     WRITE_IDS(9);
 
     /** The version of a directory until its replica set enables a newer one. */

@@ -14,6 +14,8 @@ public final class OperationWrites {
     private volatile boolean proposed;
     private volatile boolean unrepeatable;
     private volatile boolean batch;
+    private volatile boolean multiDocument;
+    private volatile Optional<WriteId> id = Optional.empty();
     private volatile Optional<BsonTimestamp> admittedAt = Optional.empty();
     private volatile boolean dependsOnOtherShards;
 
@@ -54,7 +56,22 @@ public final class OperationWrites {
     public void declareStatements(int count) {
         if (count > 1) {
             batch = true;
+            multiDocument = true;
         }
+    }
+
+    /** Declares that the command can write several documents, so that its oplog entries get its ID. */
+    public void markMultiDocument() {
+        multiDocument = true;
+    }
+
+    public void assignId(WriteId assigned) {
+        id = Optional.of(assigned);
+    }
+
+    /** The ID for oplog entries and for requests to other servers. Single writes and background work have none. */
+    public Optional<WriteId> id() {
+        return multiDocument ? id : Optional.empty();
     }
 
     /** Whether the operation has had no effect that a second run would have again. */

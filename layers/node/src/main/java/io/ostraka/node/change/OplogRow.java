@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.WriteId;
 import io.ostraka.core.placement.Namespace;
 import java.nio.ByteBuffer;
 import java.util.Optional;
@@ -85,6 +86,7 @@ public record OplogRow(
      * @param recordId where the document is, for rows of documents
      * @param documentKey shard key and {@code _id} of the document before (after, for an insert)
      * @param statement of which retryable write or transaction it is part
+     * @param writeId the command that wrote it, if that can write several documents; from data format 9
      * @param update which fields an update has changed, see {@link Difference}
      * @param moved whether the mover wrote it: change streams skip it
      * @param preImage whether the document before is there for change streams
@@ -98,6 +100,7 @@ public record OplogRow(
             Optional<RecordId> recordId,
             Optional<RawDocument> documentKey,
             Optional<Statement> statement,
+            Optional<WriteId> writeId,
             Optional<RawDocument> update,
             boolean moved,
             boolean preImage,
@@ -113,6 +116,7 @@ public record OplogRow(
             statement.ifPresent(of -> builder.put("lsid", of.lsid())
                     .put("txnNumber", of.txnNumber())
                     .put("stmtId", of.number()));
+            writeId.ifPresent(id -> builder.put("w", new BsonBinary(id.toBytes())));
             update.ifPresent(paths -> builder.put("u", paths));
             if (moved) {
                 builder.put("moved", true);
@@ -132,6 +136,7 @@ public record OplogRow(
             Optional<RawDocument> key = Optional.empty();
             Optional<RawDocument> command = Optional.empty();
             RawDocument lsid = null;
+            Optional<WriteId> writeId = Optional.empty();
             Optional<RawDocument> update = Optional.empty();
             long txnNumber = -1;
             int stmtId = -1;
@@ -150,6 +155,9 @@ public record OplogRow(
                         recordId = Optional.of(
                                 RecordId.of(cursor.value().asBinary().getData()));
                     case "lsid" -> lsid = cursor.document();
+                    case "w" ->
+                        writeId =
+                                Optional.of(WriteId.of(cursor.value().asBinary().getData()));
                     case "u" -> update = Optional.of(cursor.document());
                     case "txnNumber" -> txnNumber = cursor.int64();
                     case "stmtId" -> stmtId = cursor.int32();
@@ -163,7 +171,18 @@ public record OplogRow(
             Optional<Statement> statement =
                     lsid == null ? Optional.empty() : Optional.of(new Statement(lsid, txnNumber, stmtId));
             return new Header(
-                    kind, namespace, collection, recordId, key, statement, update, moved, preImage, command, wall);
+                    kind,
+                    namespace,
+                    collection,
+                    recordId,
+                    key,
+                    statement,
+                    writeId,
+                    update,
+                    moved,
+                    preImage,
+                    command,
+                    wall);
         }
 
         private static BsonBinary binary(UUID uuid) {

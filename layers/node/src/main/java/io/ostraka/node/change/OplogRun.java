@@ -127,6 +127,7 @@ public final class OplogRun {
                 Optional.of(id),
                 Optional.of(source.document()),
                 shared.statement().map(of -> new OplogRow.Statement(of.lsid(), of.txnNumber(), statement)),
+                shared.writeId(),
                 source.optional(),
                 shared.moved(),
                 shared.preImage(),

@@ -45,7 +45,7 @@
  *
  * <p>An oplog row in the store: version 2, the term, then header document; 0, or 1 and the document after; 0, or 1 and the document
  * before. The header: {@code {op: "i"|"u"|"d"|"c"|"n", ns, ui: binary?, o2: document key?, rid: binary?,
- * lsid: {}?, txnNumber: long?, stmtId: int?, u: update?, moved: bool?, pre: bool?,
+ * lsid: {}?, txnNumber: long?, stmtId: int?, w: binary write ID (from data format 9)?, u: update?, moved: bool?, pre: bool?,
  * o: command?, wall: date}}.
  *
  * <p>A run of document rows in the store, under the key of its last row: version 3, the term, the shared header, then for

@@ -69,6 +69,7 @@ import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredConcerns;
 import io.ostraka.node.series.SeriesSealer;
+import io.ostraka.node.watch.ListWritesCommand;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
@@ -289,6 +290,10 @@ public final class NodeCommands {
                 new RenameCollectionCommand(member.settings().guard(), member.collections()),
                 new SnapshotCatalogCommand(
                         reading, member.set(), member.settings().guard(), member::formatVersion),
+                new ListWritesCommand(
+                        member.snapshots(),
+                        reading::context,
+                        (time, operation) -> reading.reach(time, "listWrites.through", operation)),
                 new SplitVectorCommand(reading),
                 update,
                 new ValidateCommand(reading, member.writeUnits().indexer(), member::context, member.background()),

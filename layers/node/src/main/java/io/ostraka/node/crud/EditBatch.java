@@ -415,7 +415,7 @@ final class EditBatch {
         }
         writes.forEach(step -> claimKeys(unique, step));
         recorded.recordResult(place, statement.outcome());
-        recorded.attributeChanges(place, unit.changes());
+        recorded.attributeChanges(place, unit.changes(), operation);
         writes.forEach(step -> write(unique.collection(), step));
     }
 

@@ -346,7 +346,7 @@ final class EditGroup implements UpdateQueue.Update {
         keyChange.ifPresent(change -> fresh.add(change.lock()));
         ChangeList changes = unit.changes();
         recorded.session().discardResults();
-        recorded.attributeChanges(0, changes);
+        recorded.attributeChanges(0, changes, operation);
         changes.setEdit(edit);
         if (!edited.isEmpty()) {
             recorded.recordResult(0, new EditOutcome(matched, edited.size(), Optional.empty(), lastBefore, lastAfter));

@@ -306,7 +306,7 @@ public final class Inserter {
                 unique.take(id, ready.keys, List.of());
                 // Building the recorded reply can fail, so it precedes the change.
                 recorded.recordResult(ready.index, new EditOutcome(ready.document));
-                recorded.attributeChanges(ready.index, changes);
+                recorded.attributeChanges(ready.index, changes, operation);
                 changes.insert(collection, id, ready.document, ready.keys, true);
                 insertedBytes += ready.document.size();
 

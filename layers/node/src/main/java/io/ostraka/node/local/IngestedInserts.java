@@ -74,6 +74,7 @@ final class IngestedInserts {
                 Optional.empty(),
                 Optional.empty(),
                 Optional.empty(),
+                Optional.empty(),
                 true,
                 false,
                 Optional.of(message),

@@ -3,6 +3,7 @@ package io.ostraka.node.session;
 import static io.ostraka.core.error.ErrorCode.INCOMPLETE_TRANSACTION_HISTORY;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.EditOutcome;
 import java.util.function.Function;
@@ -45,8 +46,9 @@ public record StatementRecorder(
         }
     }
 
-    /** Attributes the following changes to the statement at a position. */
-    public void attributeChanges(int place, ChangeList changes) {
+    /** Attributes the following changes to the statement at a position, and to its command. */
+    public void attributeChanges(int place, ChangeList changes, Operation operation) {
+        changes.setCommand(operation);
         if (session.isRetryable()) {
             changes.setStatement(session.statement(numbers.applyAsInt(place)));
         }

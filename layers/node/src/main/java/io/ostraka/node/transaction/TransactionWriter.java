@@ -137,6 +137,7 @@ public final class TransactionWriter {
         transaction.markTouched(collection.ident(), id);
         checkOwned(collection, shardKey);
         take(collection, id, keys, List.of());
+        transaction.changes().setCommand(operation);
         transaction.changes().insert(collection, id, document, keys, true);
         wrote(collection, shardKey, document);
         return document;
@@ -428,6 +429,7 @@ public final class TransactionWriter {
         after.ifPresent(document -> checkAfter(collection, id, before, document, many));
         if (after.isEmpty() || relocates(collection, after.get())) {
             after.ifPresent(document -> transaction.relocate(document, operation));
+            transaction.changes().setCommand(operation);
             transaction.changes().delete(collection, id, before, keysBefore, true);
             wrote(collection, Optional.empty(), before);
             return outcome;
@@ -444,6 +446,7 @@ public final class TransactionWriter {
             // A scan would return the record again, or miss it, at its new position.
             transaction.isolateOpenCursors();
         }
+        transaction.changes().setCommand(operation);
         transaction.changes().setEdit(edit);
         transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);
         wrote(collection, keyBefore, after.get());

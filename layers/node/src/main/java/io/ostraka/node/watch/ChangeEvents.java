@@ -96,15 +96,21 @@ final class ChangeEvents {
         return event;
     }
 
+    /** Returns the {@code operationType} of an entry that wrote a document. */
+    static String typeOfWrite(OplogRow.Header header) {
+        return switch (header.kind()) {
+            case INSERT -> "insert";
+            case UPDATE ->
+                header.update().map(paths -> paths.find("replace") != null).orElse(true) ? "replace" : "update";
+            default -> "delete";
+        };
+    }
+
     private RawDocument document(OplogRow row, Snapshot snapshot) {
         OplogRow.Header header = row.header();
         Optional<RawDocument> update = header.update();
-        boolean replaces = update.map(paths -> paths.find("replace") != null).orElse(true);
-        String type = switch (header.kind()) {
-            case INSERT -> "insert";
-            case UPDATE -> replaces ? "replace" : "update";
-            default -> "delete";
-        };
+        String type = typeOfWrite(header);
+        boolean replaces = type.equals("replace");
         RawBuilder event = begin(row, type, ResumeToken.Kind.EVENT);
         header.statement()
                 .filter(of -> of.number() == OplogRow.Statement.OF_TRANSACTION)

@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Effect;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -158,6 +159,11 @@ public final class ChangeList {
     /** Attributes the following oplog entries to a statement of a retryable write or transaction. */
     public void setStatement(Optional<OplogRow.Statement> statement) {
         oplog.setStatement(statement);
+    }
+
+    /** Attributes the following oplog entries to an operation's command. */
+    public void setCommand(Operation operation) {
+        oplog.setWriteId(operation.writes().id());
     }
 
     /** Sets the edit that the following updates are logged as. */

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.WriteId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.Buckets;
@@ -25,11 +26,13 @@ final class OplogEntries {
     private final DiskDemand disk;
     private final long wallMillis;
     private final boolean fromMigrate;
+    private final boolean storesWriteIds;
 
     /** Null in the data formats that store a whole header for each entry. */
     private final @Nullable SharedHeaders headers;
 
     private Optional<OplogRow.Statement> statement = Optional.empty();
+    private Optional<WriteId> writeId = Optional.empty();
     private boolean replaces;
     private RawDocument operators = RawDocument.EMPTY;
     private int pendingStep;
@@ -44,11 +47,16 @@ final class OplogEntries {
         this.disk = disk;
         this.wallMillis = wallMillis;
         this.fromMigrate = fromMigrate;
+        storesWriteIds = DataFormat.WRITE_IDS.isAllowedIn(format);
         headers = DataFormat.OPLOG_RUNS.isAllowedIn(format) ? new SharedHeaders(wallMillis, fromMigrate) : null;
     }
 
     void setStatement(Optional<OplogRow.Statement> next) {
         statement = next;
+    }
+
+    void setWriteId(Optional<WriteId> next) {
+        writeId = storesWriteIds ? next : Optional.empty();
     }
 
     void setEdit(Edit edit) {
@@ -88,6 +96,7 @@ final class OplogEntries {
                 Optional.empty(),
                 Optional.empty(),
                 statement,
+                Optional.empty(),
                 Optional.empty(),
                 fromMigrate,
                 false,
@@ -130,7 +139,7 @@ final class OplogEntries {
         RawDocument key = documentKey(collection, document);
         if (headers != null) {
             int number = statement.isPresent() ? statement.get().number() : 0;
-            RawDocument shared = headers.of(collection, kind, statement);
+            RawDocument shared = headers.of(collection, kind, statement, writeId);
             buffer.add(new Change.DocumentRow(shared, id, number, key, description, position, image), size);
             return;
         }
@@ -141,6 +150,7 @@ final class OplogEntries {
                 Optional.of(id),
                 Optional.of(key),
                 statement,
+                Optional.empty(),
                 description,
                 fromMigrate,
                 collection.showsPreImages() && edits,

@@ -1,6 +1,7 @@
 package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.WriteId;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.OplogRow;
 import java.util.Optional;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.Nullable;
 final class SharedHeaders {
 
     private record Built(
-            CollectionEntry collection, OplogRow.Kind kind, Optional<OplogRow.Statement> statement, RawDocument raw) {}
+            CollectionEntry collection,
+            OplogRow.Kind kind,
+            Optional<OplogRow.Statement> statement,
+            Optional<WriteId> writeId,
+            RawDocument raw) {}
 
     private final long wallMillis;
     private final boolean moved;
@@ -24,10 +29,15 @@ final class SharedHeaders {
     }
 
     @SuppressWarnings("ReferenceEquality") // Comparing collection entries would cost more than another header.
-    RawDocument of(CollectionEntry collection, OplogRow.Kind kind, Optional<OplogRow.Statement> statement) {
+    RawDocument of(
+            CollectionEntry collection,
+            OplogRow.Kind kind,
+            Optional<OplogRow.Statement> statement,
+            Optional<WriteId> writeId) {
         if (last == null
                 || last.collection() != collection
                 || last.kind() != kind
+                || !last.writeId().equals(writeId)
                 || !isSameWrite(last.statement(), statement)) {
             OplogRow.Header header = new OplogRow.Header(
                     kind,
@@ -36,12 +46,13 @@ final class SharedHeaders {
                     Optional.empty(),
                     Optional.empty(),
                     statement.map(of -> new OplogRow.Statement(of.lsid(), of.txnNumber(), 0)),
+                    writeId,
                     Optional.empty(),
                     moved,
                     collection.showsPreImages() && kind != OplogRow.Kind.INSERT,
                     seriesOptions(collection),
                     wallMillis);
-            last = new Built(collection, kind, statement, header.toRaw());
+            last = new Built(collection, kind, statement, writeId, header.toRaw());
         }
         return last.raw();
     }

@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.WriteId;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -14,6 +15,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
 
 class ProposalCodecTest {
@@ -36,6 +38,7 @@ class ProposalCodecTest {
                 Optional.of(RecordId.of(1L << 40)),
                 Optional.of(document("{_id: 1}")),
                 Optional.of(new OplogRow.Statement(document("{id: 1}"), 7, 2)),
+                Optional.of(new WriteId(new BsonTimestamp(3, 4), -5)),
                 Optional.of(document("{s: ['a.b'], r: []}")),
                 true,
                 true,

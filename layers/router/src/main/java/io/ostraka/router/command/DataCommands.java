@@ -57,6 +57,7 @@ public final class DataCommands {
         all.addAll(indexes.all());
         all.addAll(new ListCommands(services).all());
         all.add(new SnapshotCatalogOnCluster(services));
+        all.add(new ListWritesOnCluster(services));
         all.addAll(new StatsCommands(services).all());
         all.addAll(new OperationsOnCluster(services, outside, operations, routers).all());
         return List.copyOf(all);

@@ -96,6 +96,9 @@ final class WriteCommands {
 
         @Override
         public RawDocument run(UpdateRequest request, Operation operation) {
+            if (request.hasMulti()) {
+                operation.writes().markMultiDocument();
+            }
             if (ConfigPassage.concerns(request.database())) {
                 return config.update(request, operation);
             }
@@ -116,6 +119,9 @@ final class WriteCommands {
 
         @Override
         public RawDocument run(DeleteRequest request, Operation operation) {
+            if (request.hasMulti()) {
+                operation.writes().markMultiDocument();
+            }
             if (ConfigPassage.concerns(request.database())) {
                 return config.delete(request, operation);
             }

@@ -81,6 +81,7 @@ public final class Authorizer {
                 (caller, fields) -> caller.require(
                         Resource.ofDatabase(fields.database()), "listCollections", "listIndexes", "listSearchIndexes"),
                 "snapshotCatalog");
+        rule(DataRules::listWrites, "listWrites");
         rule((caller, fields) -> Listings.operations(caller, fields, router), "currentOp");
         rule(
                 (caller, fields) -> DataRules.aggregate(caller, fields, Listings.ownRows(caller, fields, router)),

@@ -129,6 +129,14 @@ final class DataRules {
         }
     }
 
+    /** Reveals what a change stream does. */
+    static void listWrites(Caller caller, Fields fields) {
+        caller.require(
+                fields.own().isString() ? collection(fields) : Resource.ofDatabase(fields.database()),
+                "find",
+                "changeStream");
+    }
+
     /** Needs the privileges of the pipeline that it runs. */
     static void mapReduce(Caller caller, Fields fields) {
         aggregate(caller, MapReduceRequest.parse(fields).aggregateFields(), false);

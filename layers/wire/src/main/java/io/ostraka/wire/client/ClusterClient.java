@@ -34,6 +34,7 @@ import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
@@ -243,6 +244,10 @@ public final class ClusterClient implements AutoCloseable {
                     operation.client().metadata().ifPresent(client -> putOrigin(envelope, client));
                     queryTime.ifPresent(fixed -> fixed.putInto(envelope));
                     operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
+                    operation
+                            .writes()
+                            .id()
+                            .ifPresent(id -> envelope.put(ClusterProtocol.WRITE_ID, new BsonBinary(id.toBytes())));
                 });
     }
 

@@ -18,6 +18,8 @@ class CombinationTest {
     private static final List<Action> REAL_ONLY = List.of(
             ShapeActions.CHANGE_SEARCH_INDEX,
             UndoActions.UNDO,
+            UndoActions.UNDO_LINE,
+            UndoActions.UNDO_DROP,
             MaintenanceActions.RESYNC,
             MaintenanceActions.CONFIG_OUTAGE,
             MaintenanceActions.BACK_UP);

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -16,39 +17,48 @@ import org.bson.json.JsonWriterSettings;
 /** Makes mistakes, and undoes them with {@code ostraka undo}. */
 final class UndoActions {
     /** The model cannot follow the order in which a capped collection is refilled. */
-    static final Action UNDO = new Action(
-            "undo writes",
-            4,
-            "",
-            Action.REAL.and(Action.EXISTS).and(turn -> !turn.collection().isCapped),
-            UndoActions::undo);
+    private static final Predicate<Turn> UNDOABLE =
+            Action.REAL.and(Action.EXISTS).and(turn -> !turn.collection().isCapped);
 
-    static final List<Action> ALL = List.of(UNDO);
+    static final Action UNDO = new Action("undo writes", 3, "", UNDOABLE, turn -> withHistory(turn, () -> undo(turn)));
+    static final Action UNDO_LINE =
+            new Action("undo a listed write", 4, "listWrites", UNDOABLE, ListedMistakes::undoWrite);
+    static final Action UNDO_DROP = new Action("undo a listed drop", 2, "", UNDOABLE, ListedMistakes::undoDrop);
+
+    static final List<Action> ALL = List.of(UNDO, UNDO_LINE, UNDO_DROP);
 
     private UndoActions() {}
 
-    private static void undo(Turn turn) {
+    /** Runs a step with five minutes of history, whatever the setup has. */
+    static void withHistory(Turn turn, Runnable step) {
         Cluster cluster = turn.cluster();
         List<MemberProcess> members = cluster.deployment().replicaSets().stream()
                 .flatMap(name -> cluster.deployment().members(name).stream())
                 .toList();
         members.forEach(member -> cluster.query(
                 member.address(), "admin", Json.json("{setParameter: 1, minSnapshotHistoryWindowInSeconds: 300}")));
+        step.run();
+        members.forEach(cluster::configure);
+    }
+
+    static Selection anyScope(Turn turn) {
         Selection drawn = turn.selections().any();
-        Selection scope = turn.random().nextInt(3) > 0 && drawn.options().isEmpty() ? drawn : Selection.ALL;
+        return turn.random().nextInt(3) > 0 && drawn.options().isEmpty() ? drawn : Selection.ALL;
+    }
+
+    static String argument(Selection scope) {
+        return scope.filter()
+                .toJson(JsonWriterSettings.builder()
+                        .outputMode(JsonMode.EXTENDED)
+                        .build());
+    }
+
+    private static void undo(Turn turn) {
+        Cluster cluster = turn.cluster();
+        Selection scope = anyScope(turn);
         List<BsonDocument> past = turn.collection().copy();
         List<Object> options = new ArrayList<>(List.of(
-                "--ns",
-                turn.slot(),
-                "--filter",
-                scope.filter()
-                        .toJson(JsonWriterSettings.builder()
-                                .outputMode(JsonMode.EXTENDED)
-                                .build()),
-                "--time",
-                now(turn),
-                "--unique-ids",
-                "--apply"));
+                "--ns", turn.slot(), "--filter", argument(scope), "--time", now(turn), "--unique-ids", "--apply"));
         WriteActions.MIXED.perform().accept(turn);
         WriteActions.any(turn);
         if (turn.random().nextBoolean()) {
@@ -66,11 +76,10 @@ final class UndoActions {
                 rewind(turn.collection(), past, scope);
             }
         });
-        members.forEach(cluster::configure);
     }
 
     /** Returns a time after the writes through both routers, and before their next ones. */
-    private static BsonTimestamp now(Turn turn) {
+    static BsonTimestamp now(Turn turn) {
         Cluster cluster = turn.cluster();
         BsonDocument find = Json.json("{find: '%s', readConcern: {level: 'snapshot'}, limit: 1}", turn.name());
         return cluster.deployment().routers().stream()

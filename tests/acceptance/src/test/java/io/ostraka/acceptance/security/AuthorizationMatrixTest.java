@@ -31,7 +31,7 @@ class AuthorizationMatrixTest {
 
     /** The commands that MongoDB lacks. Their rows state what Ostraka allows. */
     private static final List<String> EXTENSIONS =
-            List.of("finalizeReshardCollection", "revertReshardCollection", "snapshotCatalog");
+            List.of("finalizeReshardCollection", "listWrites", "revertReshardCollection", "snapshotCatalog");
 
     private static final int UNAUTHORIZED = 13;
     private static final List<String> USERS = Stream.concat(

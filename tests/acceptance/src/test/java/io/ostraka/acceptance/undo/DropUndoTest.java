@@ -31,7 +31,7 @@ class DropUndoTest {
                 .results()
                 .toList();
         assertThat(lines).as(listing).isNotEmpty();
-        return new Object[] {"--time", lines.getLast().group(1)};
+        return new Object[] {"--time", lines.getFirst().group(1)};
     }
 
     @Test

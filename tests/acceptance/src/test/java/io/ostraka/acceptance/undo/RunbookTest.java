@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("long")
 class RunbookTest {
     private static final Path RUNBOOK = Path.of("../../docs/runbooks/undo-a-mistake.md");
-    private static final Pattern TIMES = Pattern.compile("--time \\S+( --until \\S+)?");
+    private static final Pattern TIMES = Pattern.compile("--time \\S+( --until \\S+)? --only \\S+");
 
     @TempDir
     Path directory;

@@ -10,7 +10,7 @@ import io.ostraka.sync.client.Endpoint;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.Workers;
 import io.ostraka.undo.file.Io;
-import io.ostraka.undo.moment.MomentFinder;
+import io.ostraka.undo.moment.Listing;
 import io.ostraka.undo.plan.Meter;
 import io.ostraka.undo.plan.Plan;
 import io.ostraka.undo.run.Context;
@@ -18,6 +18,7 @@ import io.ostraka.undo.run.PastPlanner;
 import io.ostraka.undo.run.RevertPlanner;
 import io.ostraka.undo.run.Undo;
 import io.ostraka.undo.run.Workspace;
+import io.ostraka.undo.run.WritePlanner;
 import io.ostraka.undo.source.BackupSource;
 import io.ostraka.undo.source.Deployment;
 import io.ostraka.undo.source.HistorySource;
@@ -54,17 +55,20 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
             if (options.time != null) {
                 return restore(deployment, options.time);
             }
-            listMoments(deployment);
+            list(deployment);
             return true;
         }
     }
 
-    private void listMoments(Deployment deployment) {
+    private void list(Deployment deployment) {
         Scope scope = options.scope();
         // A listing restores nothing, so it needs no directory.
         try (BackupSource backup = backup(deployment, Path.of(""))) {
-            new MomentFinder(deployment, scope, Optional.ofNullable(options.until), output)
-                    .list(Optional.ofNullable(options.since), backup == null ? List.of() : backup.operations());
+            new Listing(deployment, scope, output)
+                    .print(
+                            Optional.ofNullable(options.since),
+                            Optional.ofNullable(options.until),
+                            Optional.ofNullable(backup));
             sources(deployment, backup).forEach(source -> output.result(source.reach()));
         }
     }
@@ -84,10 +88,18 @@ record UndoCommand(UndoOptions options, Output output, Reporter reporter) {
                 BackupSource backup = backup(deployment, workspace.scratch())) {
             Context context = context(deployment, workspace);
             PastPlanner.Request planned = new PastPlanner.Request(
-                    options.scope(), time, Optional.ofNullable(options.until), into, options.equalIds());
+                    options.scope(),
+                    time,
+                    Optional.ofNullable(options.until),
+                    Optional.ofNullable(options.only),
+                    into,
+                    options.equalIds());
+            Sources sources = new Sources(sources(deployment, backup), output);
             return run(new Undo(
                     context,
-                    new PastPlanner(context, new Sources(sources(deployment, backup), output), planned),
+                    options.only == null || options.only.isDdl()
+                            ? new PastPlanner(context, sources, planned)
+                            : new WritePlanner(context, sources, planned),
                     Optional.of(program()).filter(_ -> into.isEmpty()),
                     planned.mode()));
         }

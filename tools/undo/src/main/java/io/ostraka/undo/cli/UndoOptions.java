@@ -9,6 +9,7 @@ import io.ostraka.query.filter.FilterParser;
 import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.undo.plan.EqualIds;
 import io.ostraka.undo.source.Scope;
+import io.ostraka.undo.source.Selector;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -36,7 +37,8 @@ import picocli.CommandLine.Option;
         usageHelpWidth = 110,
         customSynopsis = {
             "ostraka undo --uri URI --ns NAME [--filter JSON] [--since T] [--until T]",
-            "       ostraka undo --uri URI --ns NAME [--filter JSON] --time T [--until T] [--apply | --into NAME]",
+            "       ostraka undo --uri URI --ns NAME [--filter JSON] --time T [--until T] [--only WHAT] [--apply]",
+            "       ostraka undo --uri URI --ns NAME [--filter JSON] --time T --into NAME",
             "       ostraka undo --uri URI --revert DIR [--apply]"
         },
         description =
@@ -83,6 +85,14 @@ final class UndoOptions {
                     "Undo only the changes up to this time, and keep the documents that were written again since. Without --time, list up to this time.")
     @Nullable
     RequestedTime until;
+
+    @Option(
+            names = "--only",
+            paramLabel = "WHAT",
+            description =
+                    "Undo only one line of the list, and keep all other writes. Copy the value from that line, or select a kind of write as in update:shop.orders.")
+    @Nullable
+    Selector only;
 
     @Option(names = "--apply", description = "Write the changes, or resume doing so.")
     boolean apply;
@@ -148,6 +158,10 @@ final class UndoOptions {
     boolean help;
 
     Scope scope() {
+        return only == null ? givenScope() : only.narrow(givenScope());
+    }
+
+    private Scope givenScope() {
         return new Scope(names, filter == null ? RawDocument.EMPTY : filter);
     }
 
@@ -164,7 +178,7 @@ final class UndoOptions {
             return excluded(
                     given,
                     "--revert excludes %s",
-                    "--ns --filter --since --time --until --into --backup --foreign-backup --endpoint --encryptionKeyFile --dir --fixed-shard-keys --unique-ids");
+                    "--ns --filter --since --time --until --only --into --backup --foreign-backup --endpoint --encryptionKeyFile --dir --fixed-shard-keys --unique-ids");
         }
         if (uniqueIds && fixedShardKeys) {
             return Optional.of("--unique-ids excludes --fixed-shard-keys");
@@ -179,12 +193,25 @@ final class UndoOptions {
                         ? excluded(
                                 given,
                                 "%s needs --time",
-                                "--apply --into --dir --fixed-shard-keys --unique-ids --bypassDocumentValidation --rate-limit")
+                                "--apply --only --into --dir --fixed-shard-keys --unique-ids --bypassDocumentValidation --rate-limit")
                         : excluded(given, "--time excludes %s", "--since"))
                 .or(() -> backup == null
                         ? excluded(given, "%s needs --backup", "--foreign-backup --endpoint --encryptionKeyFile")
                         : storage.problem(backup))
+                .or(() -> only == null ? Optional.empty() : problemOfOnly(only, given))
                 .or(() -> into == null ? Optional.empty() : problemOfInto(into, given));
+    }
+
+    private Optional<String> problemOfOnly(Selector selector, Set<String> given) {
+        if (!givenScope().isAffectedBy(selector.name())) {
+            return Optional.of("--only names " + selector.name() + ", which --ns does not include");
+        }
+        if (selector.isDrop()) {
+            return excluded(given, "--only with a drop excludes %s", "--until --into");
+        }
+        return until == null
+                ? Optional.of("--only needs --until, except for a drop")
+                : excluded(given, "--only excludes %s", "--into");
     }
 
     private Optional<String> problemOfInto(String target, Set<String> given) {
@@ -213,6 +240,14 @@ final class UndoOptions {
                     : Optional.of("'" + name + "' belongs to the server, and cannot be undone");
         } catch (CommandException e) {
             return Optional.of("'" + name + "' is neither a database nor a collection");
+        }
+    }
+
+    static Selector parseSelector(String text) {
+        try {
+            return Selector.parse(text);
+        } catch (IllegalArgumentException e) {
+            throw new CommandLine.TypeConversionException(String.valueOf(e.getMessage()));
         }
     }
 

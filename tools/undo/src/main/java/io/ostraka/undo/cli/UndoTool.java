@@ -17,6 +17,7 @@ import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.client.Workers;
+import io.ostraka.undo.source.Selector;
 import io.ostraka.undo.source.UndoException;
 import java.io.PrintWriter;
 import java.io.UncheckedIOException;
@@ -48,6 +49,7 @@ public final class UndoTool {
         CommandLine parser = new CommandLine(options)
                 .setExpandAtFiles(false)
                 .registerConverter(RequestedTime.class, BackupTool::parseTime)
+                .registerConverter(Selector.class, UndoOptions::parseSelector)
                 .registerConverter(RawDocument.class, UndoOptions::parseFilter);
         try {
             CommandLine.ParseResult parsed = parser.parseArgs(arguments.toArray(String[]::new));
@@ -92,8 +94,7 @@ public final class UndoTool {
         String message =
                 failure instanceof MongoCommandException reply ? reply.getErrorMessage() : failure.getMessage();
         return switch (ErrorCode.of(failure.getCode()).orElse(ErrorCode.INTERNAL_ERROR)) {
-            case COMMAND_NOT_FOUND -> message + ". Every server needs release 0.5.0 or later.";
-            case CHANGE_STREAM_HISTORY_LOST -> "The oplog was truncated while it was read. Use a later --since.";
+            case COMMAND_NOT_FOUND -> message + ". Every server needs release 0.6.0 or later.";
             case USER_WRITES_BLOCKED -> message + ". End the write block, and repeat the command.";
             default -> Failures.describe(failure);
         };

@@ -1,2 +1,2 @@
-/** Lists the DDL operations and largest writes in a scope. */
+/** Lists the commands, runs of single writes and DDL operations in a scope. */
 package io.ostraka.undo.moment;

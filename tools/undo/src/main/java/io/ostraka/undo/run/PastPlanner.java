@@ -1,14 +1,11 @@
 package io.ostraka.undo.run;
 
-import static io.ostraka.sync.client.Bsons.doc;
-import static io.ostraka.sync.client.Bsons.flag;
-import static io.ostraka.sync.client.Bsons.text;
-
 import io.ostraka.backup.archive.RequestedTime;
+import io.ostraka.command.request.read.ListWritesRequest.Period;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.undo.file.Io;
-import io.ostraka.undo.file.RecordFile;
+import io.ostraka.undo.moment.Listing;
 import io.ostraka.undo.plan.ChangeSink;
 import io.ostraka.undo.plan.CollectionPlan;
 import io.ostraka.undo.plan.Comparer;
@@ -19,12 +16,13 @@ import io.ostraka.undo.plan.SavedDocuments;
 import io.ostraka.undo.plan.SavedState;
 import io.ostraka.undo.plan.SchemaPlan;
 import io.ostraka.undo.source.CollectionInfo;
+import io.ostraka.undo.source.Oplog;
 import io.ostraka.undo.source.Scope;
+import io.ostraka.undo.source.Selector;
 import io.ostraka.undo.source.Source;
 import io.ostraka.undo.source.Sources;
 import io.ostraka.undo.source.StateReader;
 import io.ostraka.undo.source.UndoException;
-import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Map;
@@ -32,49 +30,57 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
-import org.bson.BsonDocument;
 import org.bson.BsonValue;
-import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Plans a return to a past state: a rewind, the undoing of a period, or a copy. Single-use. */
+/** Plans a return to a past state: a rewind, the undoing of a period or of a DDL operation, or a copy. Single-use. */
 @NullMarked
 public final class PastPlanner implements Planner {
     /**
      * The options that select the plan.
      *
      * @param until the end of the period to undo; empty for a rewind
+     * @param only the one line of the list to undo; {@code scope} has been narrowed to it
      * @param into the collection or database for a copy; empty to write in place
      */
     public record Request(
-            Scope scope, RequestedTime time, Optional<RequestedTime> until, String into, EqualIds equalIds) {
+            Scope scope,
+            RequestedTime time,
+            Optional<RequestedTime> until,
+            Optional<Selector> only,
+            String into,
+            EqualIds equalIds) {
         /** Describes the options that can change while the saved past state stays the same. */
         public String mode() {
-            return until.map(Object::toString).orElse("") + " " + equalIds + " " + into;
+            return until.map(Object::toString).orElse("") + " " + equalIds + " " + into
+                    + only.map(selector -> " " + selector).orElse("");
         }
     }
 
     private final Context context;
-    private final Sources sources;
+    private final PastStates states;
     private final Request request;
     private final Scope scope;
 
     public PastPlanner(Context context, Sources sources, Request request) {
         this.context = context;
-        this.sources = sources;
         this.request = request;
         scope = request.scope();
+        states = new PastStates(context, sources, scope);
     }
 
     @Override
     public List<CollectionPlan> plan(Path directory) {
-        Source.Resolved time = resolve("past", request.time());
-        String untilName =
-                "until-" + Io.nameOf(request.until().map(Object::toString).orElse(""));
-        Optional<Source.Resolved> end = request.until().map(requested -> resolve(untilName, requested));
+        Source.Resolved time = states.resolve(PastStates.PAST, request.time());
+        String untilName = (request.only().isPresent() ? "after-" : "until-")
+                + Io.nameOf(request.until().map(Object::toString).orElse(""));
+        Optional<Source.Resolved> end = request.until()
+                .map(requested -> request.only().isPresent()
+                        ? states.resolveAfterDdl(untilName, requested)
+                        : states.resolve(untilName, requested));
         checkTimes(time, end);
-        SavedState past = saved("past", time);
-        Optional<SavedState> until = end.map(resolved -> saved(untilName, resolved));
+        SavedState past = states.saved(PastStates.PAST, time);
+        Optional<SavedState> until = end.map(resolved -> states.saved(untilName, resolved));
         Map<String, CollectionInfo> then = past.collections();
         if (then.isEmpty()) {
             throw new UndoException(
@@ -82,18 +88,13 @@ public final class PastPlanner implements Planner {
         }
 
         Map<String, CollectionInfo> atEnd = until.map(SavedState::collections).orElse(Map.of());
-        SavedState present = new SavedState(
-                context.workspace().scratch().resolve("present"),
-                context.deployment().present(scope),
-                scope,
-                context.meter());
+        SavedState present = states.present();
         if (!request.into().isEmpty()) {
             return copies(directory, past);
         }
         Map<String, CollectionInfo> now = present.collections();
         Map<BsonValue, String> pastNames = needsPastNames(then, now) ? past.namespacesByUuid() : Map.of();
-        Targets targets =
-                new Targets(scope, past, pastNames, then, until.isPresent() ? atEnd : now, now, context.output());
+        Targets targets = new Targets(scope, past, pastNames, then, isRewind() ? now : atEnd, now, context.output());
         List<CollectionPlan> plans;
         try {
             plans = targets.plans(directory);
@@ -104,33 +105,50 @@ public final class PastPlanner implements Planner {
             targets.saveLayouts();
             throw e;
         }
+        if (isOnly(Selector.DROP_INDEXES)) {
+            return plans.stream().map(plan -> context.write(plan, _ -> {})).toList();
+        }
         // The layouts and these documents are all that needs the history, apart from lookups.
         past.save(then.values());
         until.ifPresent(state -> state.save(atEnd.values()));
+        if (request.only().isEmpty()) {
+            new Listing(context.deployment(), scope, context.output())
+                    .warnOfSeveralLines(new Period(
+                            time.time(), end.map(Source.Resolved::time).orElseGet(context.deployment()::now)));
+        }
         return plans.stream()
                 .map(plan -> {
-                    if (until.isPresent()) {
+                    CollectionInfo original = then.getOrDefault(plan.namespace(), plan.collection());
+                    if (!isRewind()) {
                         return context.writeUnlessChanged(
                                 plan,
                                 scope,
-                                sink -> compare(
-                                        plan,
-                                        then.getOrDefault(plan.namespace(), plan.collection()),
-                                        past,
-                                        until,
-                                        sink));
+                                sink -> compare(plan, original, past, until, afterOutput(plan, end, sink)));
                     }
                     present.save(Stream.ofNullable(now.get(plan.namespace())).toList());
-                    return context.write(
-                            plan,
-                            sink -> compare(
-                                    plan,
-                                    then.getOrDefault(plan.namespace(), plan.collection()),
-                                    past,
-                                    Optional.of(present),
-                                    sink));
+                    return context.write(plan, sink -> compare(plan, original, past, Optional.of(present), sink));
                 })
                 .toList();
+    }
+
+    /** A drop is undone as a period that ends without the collection, so the documents that were written since stay. */
+    private boolean isRewind() {
+        return request.until().isEmpty() && request.only().isEmpty();
+    }
+
+    private boolean isOnly(String operation) {
+        return request.only().filter(only -> only.what().equals(operation)).isPresent();
+    }
+
+    /** Clients can write to the result of {@code $out} before its DDL operation has ended, and its state can be read. */
+    private ChangeSink afterOutput(CollectionPlan plan, Optional<Source.Resolved> end, ChangeSink sink) {
+        if (!isOnly(Selector.OUT)) {
+            return sink;
+        }
+        Period period = new Period(
+                context.deployment().clusterTime(request.until().orElseThrow()),
+                end.orElseThrow().time());
+        return new RecentWriteFilter(new Oplog(context.deployment()), plan.collection(), period, sink);
     }
 
     /** The names are on the primary shard, which a backup need not restore for collections that are still the same. */
@@ -139,28 +157,6 @@ public final class PastPlanner implements Planner {
                 || !then.keySet().equals(now.keySet())
                 || !now.values().stream()
                         .allMatch(present -> present.continues(Objects.requireNonNull(then.get(present.namespace()))));
-    }
-
-    /** Resolves a time once, because the sources may not cover it when the command is repeated. */
-    private Source.Resolved resolve(String name, RequestedTime requested) {
-        Path path = context.workspace().directory().resolve(name).resolve("time");
-        if (!Files.exists(path)) {
-            Source.Resolved resolved = sources.resolve(requested);
-            Io.directory(context.workspace().directory().resolve(name));
-            RecordFile.write(
-                    path,
-                    file -> file.append(RawDocument.of(doc(
-                                    "time",
-                                    resolved.time(),
-                                    "description",
-                                    resolved.description(),
-                                    "interrupted",
-                                    resolved.interrupted()))
-                            .toByteArray()));
-        }
-        BsonDocument stored = new RawBsonDocument(RecordFile.readAll(path).getFirst());
-        return new Source.Resolved(
-                stored.getTimestamp("time"), text(stored, "description"), flag(stored, "interrupted"));
     }
 
     private void checkTimes(Source.Resolved time, Optional<Source.Resolved> end) {
@@ -176,11 +172,6 @@ public final class PastPlanner implements Planner {
                         + (time.interrupted()
                                 ? ", just before the DDL operation that was running at " + request.time()
                                 : ""));
-    }
-
-    private SavedState saved(String name, Source.Resolved time) {
-        return new SavedState(
-                context.workspace().directory().resolve(name), sources.at(time.time()), scope, context.meter());
     }
 
     private List<CollectionPlan> copies(Path directory, SavedState past) {

@@ -2,6 +2,7 @@ package io.ostraka.undo.source;
 
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.BackupException;
+import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.RequestedTime;
 import io.ostraka.backup.ddl.DdlHistory;
@@ -109,6 +110,13 @@ public final class BackupSource implements Source, AutoCloseable {
                 return work.apply(reader);
             }
         };
+    }
+
+    @Override
+    public boolean covers(BsonTimestamp time) {
+        return Io.get(() -> archive().manifests(_ -> {})).stream()
+                .map(Manifest::range)
+                .anyMatch(range -> range.first().compareTo(time) <= 0 && time.compareTo(range.last()) <= 0);
     }
 
     @Override

@@ -102,10 +102,7 @@ public final class HistorySource implements Source {
     public String reach() {
         if (reach == null) {
             BsonTimestamp now = deployment.workers().retry(deployment.endpoint()::now);
-            List<CollectionInfo> probed = deployment.present(scope).read(StateReader::collections).stream()
-                    .filter(each -> !each.isView())
-                    .limit(PROBED_COLLECTIONS)
-                    .toList();
+            List<CollectionInfo> probed = probed(deployment.present(scope));
             BsonTimestamp first =
                     Bisection.first(new BsonTimestamp(0), now, Bisection.COARSE, time -> covers(time, probed));
             reach = first.getTime() == 0
@@ -113,6 +110,24 @@ public final class HistorySource implements Source {
                     : "The snapshot history reaches back to " + deployment.describe(first) + ".";
         }
         return reach;
+    }
+
+    @Override
+    public boolean covers(BsonTimestamp time) {
+        try {
+            BsonTimestamp resolved =
+                    resolve(new RequestedTime.ClusterTime(time)).time();
+            return covers(resolved, probed(at(resolved)));
+        } catch (UnavailableException e) {
+            return false;
+        }
+    }
+
+    private static List<CollectionInfo> probed(State state) {
+        return state.read(StateReader::collections).stream()
+                .filter(each -> !each.isView())
+                .limit(PROBED_COLLECTIONS)
+                .toList();
     }
 
     private boolean covers(BsonTimestamp time, List<CollectionInfo> collections) {

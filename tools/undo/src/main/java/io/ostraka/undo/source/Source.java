@@ -21,6 +21,8 @@ public interface Source {
 
     State at(BsonTimestamp time);
 
+    boolean covers(BsonTimestamp time);
+
     /** Returns sentences that say which times it covers. */
     String reach();
 }

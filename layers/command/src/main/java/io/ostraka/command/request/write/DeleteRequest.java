@@ -75,6 +75,16 @@ public record DeleteRequest(
                 fields.document("let"));
     }
 
+    /** Whether a statement can write several documents. */
+    public boolean hasMulti() {
+        for (Statement statement : statements) {
+            if (statement.multi()) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     public String namespace() {
         return database + "." + collection;
     }

@@ -62,6 +62,9 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
 
     @Override
     public RawDocument run(DeleteRequest request, Operation operation) {
+        if (request.hasMulti()) {
+            operation.writes().markMultiDocument();
+        }
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);

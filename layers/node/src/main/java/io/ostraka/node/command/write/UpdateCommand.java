@@ -68,6 +68,9 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
 
     @Override
     public RawDocument run(UpdateRequest request, Operation operation) {
+        if (request.hasMulti()) {
+            operation.writes().markMultiDocument();
+        }
         Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
         Namespace namespace = new Namespace(request.database(), request.collection());
         guard.arrive(operation, namespace);
