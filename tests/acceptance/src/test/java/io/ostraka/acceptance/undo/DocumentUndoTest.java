@@ -283,7 +283,7 @@ class DocumentUndoTest {
         db.run("{aggregate: 'a', pipeline: [{$out: 'c'}], cursor: {}}");
 
         UndoRun scope = new UndoRun(uri, "--ns", db.name() + ".c");
-        assertThat(scope.with(DropUndoTest.listed(scope, "rename \\S+ to \\S+"))
+        assertThat(scope.with(DropUndoTest.listed(scope, "replace all of \\S+"))
                         .with("--dir", directory, "--apply")
                         .succeeds())
                 .contains("was created again or replaced", "insert 1, replace 0, delete 1");

@@ -29,25 +29,21 @@ class RunbookTest {
     private int runs;
 
     @Test
-    void itsCommandsUndoADropAndAnUpdate(SharedCluster shared) throws IOException {
+    void itsCommandsUndoAnUpdate(SharedCluster shared) throws IOException {
         uri = shared.cluster().connectionString();
         List<String> commands = Files.readAllLines(RUNBOOK).stream()
                 .filter(line -> line.startsWith("$ ostraka undo"))
                 .toList();
-        assertThat(commands).hasSize(5);
+        assertThat(commands).hasSize(3);
         Database db = new Database(shared.client(), "runbook");
         db.shardByTenant("orders", 50);
         db.insert("orders", 40, i -> "{_id: " + i + ", tenant: " + (42 + i % 2) + ", price: " + i + "}");
         Map<String, Object> before = db.describe();
 
-        db.run("{drop: 'orders'}");
-        run(commands.get(1), times(run(commands.get(0), ""), "drop"));
-        assertThat(db.describe()).isEqualTo(before);
-
         db.update("orders", "{tenant: 42}", "{$set: {price: 0}}");
-        String times = times(run(commands.get(2), ""), "update");
-        assertThat(run(commands.get(3), times)).contains("insert 0, replace 19, delete 0");
-        run(commands.get(4), times);
+        String times = times(run(commands.get(0), ""), "update");
+        assertThat(run(commands.get(1), times)).contains("insert 0, replace 19, delete 0");
+        run(commands.get(2), times);
         assertThat(db.describe()).isEqualTo(before);
         db.run("{dropDatabase: 1}");
     }

@@ -1,5 +1,8 @@
 package io.ostraka.bench.size;
 
+import java.nio.charset.StandardCharsets;
+import java.io.Writer;
+import java.io.BufferedReader;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertManyOptions;
@@ -106,6 +109,39 @@ final class UndoCases implements AutoCloseable {
         }
     }
 
+    /** Times the list of the whole database, after its other collection has been filled. */
+    static void list(long count) throws IOException {
+        try (UndoCases cluster = new UndoCases(0, count)) {
+            MongoCollection<BsonDocument> orders = cluster.router.collection("orders");
+            orders.insertMany(Stream.generate(BsonDocument::new).limit(5).toList());
+            orders.deleteMany(Filters.empty());
+            for (int round = 1; round <= ROUNDS; round++) {
+                long start = System.nanoTime();
+                Process tool = new ProcessBuilder(cluster.command("--ns", "bench"))
+                        .redirectError(ProcessBuilder.Redirect.INHERIT)
+                        .start();
+                try (BufferedReader output = tool.inputReader(StandardCharsets.UTF_8)) {
+                    Check.that(
+                            output.lines().anyMatch(line -> line.contains("delete bench.orders, 5 documents")),
+                            "the mistake is listed");
+                    double lineSeconds = SizeBench.secondsSince(start);
+                    var _ = output.transferTo(Writer.nullWriter());
+                    Check.that(tool.onExit().join().exitValue() == 0, "the list succeeds");
+                    SizeBench.print(
+                            "Round %d: after %d other writes, the mistake's line took %.1f s and the whole list %.1f s",
+                            round, count, lineSeconds, SizeBench.secondsSince(start));
+                }
+            }
+        }
+    }
+
+    private List<String> command(String... options) {
+        List<String> command = new ArrayList<>(SizeBench.launcher("640m", "undo"));
+        command.addAll(List.of("--uri", "mongodb://" + router.host));
+        command.addAll(List.of(options));
+        return command;
+    }
+
     private void update(long number) {
         Check.that(
                 events.updateOne(Events.key(number).append("tenant", tenantOf(number)), Updates.inc("views", 1))
@@ -130,17 +166,7 @@ final class UndoCases implements AutoCloseable {
     /** Returns the seconds that the tool took, with its start. */
     private double undo(BsonTimestamp time, String filter) throws IOException {
         Path directory = directory("undo" + undos++);
-        List<String> command = new ArrayList<>(SizeBench.launcher("640m", "undo"));
-        command.addAll(List.of(
-                "--uri",
-                "mongodb://" + router.host,
-                "--ns",
-                "bench.events",
-                "--filter",
-                filter,
-                "--dir",
-                directory.toString(),
-                "--apply"));
+        List<String> command = command("--ns", "bench.events", "--filter", filter, "--dir", directory.toString(), "--apply");
         command.addAll(List.of(
                 "--time", Integer.toUnsignedString(time.getTime()) + ":" + Integer.toUnsignedString(time.getInc())));
         long start = System.nanoTime();

@@ -37,6 +37,11 @@ public record DdlOperation(
                 .map(text -> text.replaceFirst("^to ", "").replaceFirst(", replacing it$", ""));
     }
 
+    /** Whether it is a rename that dropped a collection of the new name. */
+    public boolean replacesTarget() {
+        return target().isPresent() && details.endsWith(", replacing it");
+    }
+
     @Override
     public String toString() {
         // Clients choose the names, which must not forge lines of output.

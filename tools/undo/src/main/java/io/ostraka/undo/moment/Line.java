@@ -51,8 +51,12 @@ sealed interface Line {
         BsonTimestamp first = summary.getTimestamp("first");
         BsonTimestamp last = summary.getTimestamp("last");
         if (!summary.containsKey("count")) {
-            return new Ddl(
-                    operation, text(summary, "ns"), text(summary, "to"), flag(summary, "dropTarget"), first, last);
+            String source = text(summary, "ns");
+            boolean dropsTarget = flag(summary, "dropTarget");
+            if (dropsTarget && !Catalog.isUserNamespace(source)) {
+                return new Ddl(Selector.OUT, text(summary, "to"), "", false, first, last);
+            }
+            return new Ddl(operation, source, text(summary, "to"), dropsTarget, first, last);
         }
         return new Writes(
                 List.of(operation),
@@ -126,19 +130,15 @@ sealed interface Line {
 
         @Override
         public String description() {
-            return isOutput()
-                    ? "replace all of " + target
+            return operation.equals(Selector.OUT)
+                    ? "replace all of " + name
                     : operation + " " + name + (target.isEmpty() ? "" : " to " + target);
-        }
-
-        private boolean isOutput() {
-            return dropsTarget && !Catalog.isUserNamespace(name);
         }
 
         @Override
         public Optional<Selector> selector() {
             if (dropsTarget) {
-                return Optional.of(new Selector(isOutput() ? Selector.OUT : Selector.DROP, target));
+                return Optional.of(new Selector(Selector.DROP, target));
             }
             return Optional.of(new Selector(operation, name)).filter(Selector::isDdl);
         }

@@ -74,10 +74,10 @@ public record Listing(Deployment deployment, Scope scope, Output output) {
 
     private static Line lineOf(DdlOperation operation) {
         return new Line.Ddl(
-                operation.command(),
+                operation.command().equals("$out") ? Selector.OUT : operation.command(),
                 operation.namespace(),
                 operation.target().orElse(""),
-                operation.target().isPresent(),
+                operation.replacesTarget(),
                 operation.start(),
                 operation.event().orElse(operation.start()));
     }
@@ -119,7 +119,7 @@ public record Listing(Deployment deployment, Scope scope, Output output) {
     public void warnOfSeveralLines(Period period) {
         String advice = " To undo only one, list them without --time, and use that line's options.";
         try {
-            Timeline timeline = new Timeline(new Oplog(deployment), scope, period);
+            Timeline timeline = new Timeline(new Oplog(deployment, /* retries= */ false), scope, period);
             List<Line> lines = timeline.lines()
                     .filter(line -> line.selector().isPresent())
                     .limit(LINES_IN_WARNING)
@@ -135,7 +135,7 @@ public record Listing(Deployment deployment, Scope scope, Output output) {
                 output.warn("Warning: this reverts " + lines.getFirst().description() + ".");
             }
         } catch (MongoException e) {
-            // The undo itself needs neither the command nor its privileges.
+            // The undo itself needs neither this command, nor its privileges, nor every shard.
             output.warn("Warning: this may revert several commands. They cannot be listed: " + Failures.describe(e));
         }
     }

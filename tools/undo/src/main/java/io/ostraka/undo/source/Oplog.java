@@ -13,14 +13,23 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the deployment's oplogs with {@link ListWritesRequest listWrites}. A name is a database or a namespace. */
+/**
+ * Reads the deployment's oplogs with {@link ListWritesRequest listWrites}. A name is a database or a namespace.
+ *
+ * @param retries whether to wait for an unavailable shard
+ */
 @NullMarked
-public record Oplog(Deployment deployment) {
+public record Oplog(Deployment deployment, boolean retries) {
+    public Oplog(Deployment deployment) {
+        this(deployment, true);
+    }
+
     /** Returns the earliest time after which every shard has all its entries. */
     public BsonTimestamp start(String name) {
         long first = reach(name).getTimestamp("oplogStart").getValue();
@@ -78,12 +87,11 @@ public record Oplog(Deployment deployment) {
 
     private RawDocument run(ListWritesRequest request) {
         deployment.workers().checkRunning();
-        return Bsons.raw(deployment
-                .workers()
-                .retry(() -> deployment
-                        .endpoint()
-                        .client()
-                        .getDatabase(request.database())
-                        .runCommand(new RawBsonDocument(request.toRaw().toByteArray()), RawBsonDocument.class)));
+        Supplier<RawBsonDocument> send = () -> deployment
+                .endpoint()
+                .client()
+                .getDatabase(request.database())
+                .runCommand(new RawBsonDocument(request.toRaw().toByteArray()), RawBsonDocument.class);
+        return Bsons.raw(retries ? deployment.workers().retry(send) : send.get());
     }
 }
