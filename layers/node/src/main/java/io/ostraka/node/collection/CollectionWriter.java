@@ -134,18 +134,13 @@ public final class CollectionWriter {
         });
     }
 
-    /** Checks the name of a new database, and keeps others from creating it in another case until the unit ends. */
-    private void reserveDatabaseName(WriteUnit unit, Namespace namespace, Operation operation) {
-        if (!unit.catalog().hasDatabase(namespace.database())) {
-            unit.locks().databaseName(namespace.database(), operation);
-            checkDatabaseName(namespace, operation);
-        }
-    }
-
-    /** Throws DatabaseDifferCase if a new collection would create a database that exists in another case. */
-    public void checkDatabaseName(Namespace namespace, Operation operation) {
+    /**
+     * Throws DatabaseDifferCase if a new collection would create a database that exists in another case. Otherwise, it keeps
+     * others from creating the database in another case until the unit ends.
+     */
+    public void reserveDatabaseName(WriteUnit unit, Namespace namespace, Operation operation) {
         if (DataFormat.DISTINCT_DATABASE_NAMES.isAllowedIn(units.format())) {
-            checks.checkDatabaseName(operation, namespace);
+            checks.reserveDatabaseName(operation, namespace.database(), unit.locks());
         }
     }
 

@@ -15,7 +15,6 @@ import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -147,9 +146,18 @@ public final class LockSet implements AutoCloseable {
         }
     }
 
-    /** Locks the name of a database in every case, to create its first collection. After the collections. */
-    public void databaseName(String database, Operation operation) {
-        take(database.toLowerCase(Locale.ROOT), tables::databaseName, true, operation);
+    /**
+     * Reserves the spelling of a database's name until this set is closed. It never waits.
+     *
+     * @return the other spelling that prevents the reservation of a new database, if one is reserved
+     */
+    public synchronized Optional<String> reserveDatabaseName(String database, boolean isNew) {
+        Check.that(!closed, "a closed set reserves no name");
+        Optional<String> other = tables.pendingDatabases().add(database, isNew);
+        if (other.isEmpty()) {
+            whenClosed(() -> tables.pendingDatabases().remove(database));
+        }
+        return other;
     }
 
     /**

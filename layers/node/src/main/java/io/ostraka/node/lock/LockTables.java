@@ -30,7 +30,7 @@ public final class LockTables {
     private final ExclusiveLocks exclusive = new ExclusiveLocks();
     private final Map<String, SharedLock> namespaces = new ConcurrentHashMap<>();
     private final Map<String, SharedLock> ownerships = new ConcurrentHashMap<>();
-    private final Map<String, SharedLock> databaseNames = new ConcurrentHashMap<>();
+    private final PendingDatabases pendingDatabases = new PendingDatabases();
     private final CompletableFuture<Void> over = new CompletableFuture<>();
     private final List<CompletableFuture<Void>> drainers = new CopyOnWriteArrayList<>();
 
@@ -105,8 +105,8 @@ public final class LockTables {
         return named(ownerships, namespace);
     }
 
-    SharedLock databaseName(String lowerCase) {
-        return named(databaseNames, lowerCase);
+    PendingDatabases pendingDatabases() {
+        return pendingDatabases;
     }
 
     int namesKept() {

@@ -5,7 +5,7 @@
  * {@link io.ostraka.node.lock.LockTables} of its leadership, adds its collection, its documents in RecordId order, then
  * its keys in key order, and closes the set when its proposal's fate is known.
  *
- * <p><b>Always.</b> The order is: sessions by their bytes, collection, the name of a new database, documents by RecordId, keys by ident and bytes. Nobody who holds a key waits
+ * <p><b>Always.</b> The order is: sessions by their bytes, collection, documents by RecordId, keys by ident and bytes. Nobody who holds a key waits
  * for a document. A lock of a document knows the document's shard key, so that a range can be drained. Transactions lock in any order, since they wait for nobody
  * but a moment for a collection. An internal transaction can wait for one document before it starts.
  * When the leadership ends, everyone who waits is told, and the tables are never used again;

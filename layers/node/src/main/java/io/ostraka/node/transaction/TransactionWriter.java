@@ -514,7 +514,7 @@ public final class TransactionWriter {
                     namespace);
         }
         checks.checkDdl(operation, namespace, now);
-        collections.checkDatabaseName(namespace, operation);
+        collections.reserveDatabaseName(transaction.unit(), namespace, operation);
         collections.addCreate(transaction.unit(), namespace, definition);
         transaction.markCreated(namespace);
         transaction.publishChanges();

@@ -5,6 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Snapshots;
@@ -55,14 +56,25 @@ public final class WriteChecks {
         checkUuid(operation, namespace, collection);
     }
 
-    /** Rejects a client's first collection of a database that exists in another case. In a cluster, the config servers do. */
-    public void checkDatabaseName(Operation operation, Namespace namespace) {
+    /**
+     * Rejects a client's first collection of a database that exists in another case, or that an uncommitted write creates in
+     * another case. In a cluster, the config servers do.
+     */
+    public void reserveDatabaseName(Operation operation, String database, LockSet locks) {
         if (!operation.client().ofCluster() && !ReservedCollections.isInternal(operation)) {
-            snapshots.catalog().databaseInOtherCase(namespace.database()).ifPresent(other -> {
-                throw ErrorCode.DATABASE_DIFFER_CASE.because(
-                        "db already exists with different case already have: [%s] trying to create [%s]",
-                        other, namespace.database());
-            });
+            // A write reaches the catalog before it ends its reservation, so the catalog is checked last.
+            checkSpelling(
+                    database,
+                    locks.reserveDatabaseName(database, !snapshots.catalog().hasDatabase(database)));
+            checkSpelling(database, snapshots.catalog().databaseInOtherCase(database));
+        }
+    }
+
+    private static void checkSpelling(String database, Optional<String> other) {
+        if (other.isPresent()) {
+            throw ErrorCode.DATABASE_DIFFER_CASE.because(
+                    "db already exists with different case already have: [%s] trying to create [%s]",
+                    other.get(), database);
         }
     }
 
