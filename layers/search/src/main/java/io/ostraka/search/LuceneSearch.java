@@ -63,6 +63,7 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
                     current(routed, opened.snapshot().data.catalog()).withOwnership(routed.ownership()),
                     query,
                     synonyms,
+                    parts.format().getAsInt(),
                     context);
             context.interruption().began(results);
             return results;

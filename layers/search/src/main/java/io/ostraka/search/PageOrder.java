@@ -1,5 +1,7 @@
 package io.ostraka.search;
 
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.search.SearchSort;
 import java.nio.ByteBuffer;
@@ -22,10 +24,19 @@ final class PageOrder {
 
     private final SearchQuery.Page page;
     private final Sort sort;
+    private final Optional<ShardKey> shardKey;
+
+    /** The request's token, if the shard key decides whether a document with its sort values comes after it. */
+    private final Optional<String> startWithShardKey;
+
     private long longestValues;
 
-    PageOrder(SearchQuery.Page page, IndexedPaths paths) {
+    /** {@code shardKey} breaks the ties between shards. Lucene need not sort by it, because {@code _id} is unique on each. */
+    PageOrder(SearchQuery.Page page, IndexedPaths paths, Optional<ShardKey> shardKey) {
         this.page = page;
+        this.shardKey = shardKey;
+        startWithShardKey =
+                shardKey.flatMap(key -> page.token().filter(token -> page.sort().hasSuffixOf(token, key)));
         sort = new Sort(
                 page.sort().keys().stream().map(key -> field(key, paths)).toArray(SortField[]::new));
     }
@@ -66,13 +77,20 @@ final class PageOrder {
                     fields[i] = new BytesRef(value);
                 }
             }
-            // The highest document number excludes the token's own document.
-            return new FieldDoc(Integer.MAX_VALUE, Float.NaN, fields);
+            // The highest document number excludes a document with these values, and -1 leaves it to isBeyondStart.
+            return new FieldDoc(startWithShardKey.isPresent() ? -1 : Integer.MAX_VALUE, Float.NaN, fields);
         });
     }
 
+    /** Whether the token of a hit from {@link #start} on belongs to the page. */
+    boolean isBeyondStart(String token) {
+        return startWithShardKey
+                .map(start -> page.backwards() ? token.compareTo(start) < 0 : token.compareTo(start) > 0)
+                .orElse(true);
+    }
+
     /** A score is never negative, so its bits have its order. */
-    String token(FieldDoc hit) {
+    String token(FieldDoc hit, RawDocument document) {
         List<byte[]> values = Stream.of(hit.fields)
                 .map(value -> switch (value) {
                     case Float score ->
@@ -83,6 +101,7 @@ final class PageOrder {
                 .toList();
         longestValues = Math.max(
                 longestValues, values.stream().mapToLong(value -> value.length).sum());
-        return page.sort().token(values);
+        return page.sort().token(values)
+                + shardKey.map(key -> SearchSort.shardKeySuffix(key, document)).orElse("");
     }
 }

@@ -2,6 +2,9 @@ package io.ostraka.search;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.placement.Ownership;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.run.DocumentStream;
@@ -32,6 +35,7 @@ final class SearchResults implements DocumentStream, Work {
     private final SearchSnapshot snapshot;
     private final SearchQuery query;
     private final Synonyms synonyms;
+    private final Optional<ShardKey> tokenKey;
     private final OperatorMemory memory;
     private final Optional<PastRecords> past;
     private final SearchView view;
@@ -46,12 +50,17 @@ final class SearchResults implements DocumentStream, Work {
             ReadableCollection collection,
             SearchQuery query,
             Synonyms synonyms,
+            int format,
             RunContext context)
             throws IOException {
         this.index = index;
         this.snapshot = snapshot;
         this.query = query;
         this.synonyms = synonyms;
+        tokenKey = collection
+                .ownership()
+                .map(Ownership::key)
+                .filter(key -> !key.isOfId() && DataFormat.SHARD_KEYS_IN_PAGE_TOKENS.isAllowedIn(format));
         memory = new OperatorMemory(query.stageName(), context);
         past = earlier.isEmpty()
                 ? Optional.empty()
@@ -100,7 +109,7 @@ final class SearchResults implements DocumentStream, Work {
                 yield new TextResults(
                         view,
                         lucene,
-                        text.page().map(page -> new PageOrder(page, paths)),
+                        text.page().map(page -> new PageOrder(page, paths, tokenKey)),
                         text.highlight().map(highlight -> new Highlights(highlight, lucene, paths, held)),
                         held);
             }

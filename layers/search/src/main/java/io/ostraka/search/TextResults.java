@@ -57,8 +57,12 @@ final class TextResults implements SearchResults.Source {
                 continue;
             }
             RawDocument document = view.fetch(hit.doc);
-            if (Snapshot.owns(view.collection, document)) {
-                return withMetadata(document, hit);
+            if (!Snapshot.owns(view.collection, document)) {
+                continue;
+            }
+            Optional<String> token = order.map(page -> page.token((FieldDoc) hit, document));
+            if (token.isEmpty() || order.orElseThrow().isBeyondStart(token.get())) {
+                return withMetadata(document, hit, token);
             }
         }
         return null;
@@ -83,10 +87,10 @@ final class TextResults implements SearchResults.Source {
         batchSize = Math.min(GROWTH * batchSize, order.map(PageOrder::maxHits).orElse(MAX_BATCH));
     }
 
-    private RawDocument withMetadata(RawDocument document, ScoreDoc hit) throws IOException {
+    private RawDocument withMetadata(RawDocument document, ScoreDoc hit, Optional<String> token) throws IOException {
         RawDocument result = Metadata.SCORE.with(Metadata.SEARCH_SCORE.with(document, hit.score), hit.score);
-        if (order.isPresent()) {
-            result = Metadata.SEARCH_SEQUENCE_TOKEN.with(result, order.get().token((FieldDoc) hit));
+        if (token.isPresent()) {
+            result = Metadata.SEARCH_SEQUENCE_TOKEN.with(result, token.get());
         }
         return highlights.isEmpty()
                 ? result

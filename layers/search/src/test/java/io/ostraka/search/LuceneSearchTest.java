@@ -78,6 +78,7 @@ class LuceneSearchTest {
                 member.snapshots(),
                 member::truncate,
                 (_, _) -> DocumentStream.of(List.of()),
+                member::formatVersion,
                 member.diskMonitor(),
                 member.taskRunner(),
                 Clock.SYSTEM);

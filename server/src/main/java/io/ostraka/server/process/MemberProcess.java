@@ -155,6 +155,7 @@ public final class MemberProcess implements AutoCloseable {
                     member.snapshots(),
                     member::truncate,
                     synonyms::open,
+                    member::formatVersion,
                     member.diskMonitor(),
                     member.taskRunner(),
                     process.clock()));

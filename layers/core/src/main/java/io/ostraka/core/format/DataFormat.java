@@ -73,6 +73,8 @@ public enum DataFormat {
     DISTINCT_DATABASE_NAMES(8),
     /** Earlier releases can run neither a view with a script nor a shard's part of a query with one. */
     SCRIPTS(8),
+    /** A search's page token ends with the shard key. Earlier releases reject such a token. */
+    SHARD_KEYS_IN_PAGE_TOKENS(9),
     /** Oplog entries name the command that wrote them, if it can write several documents. */
     WRITE_IDS(9);
 

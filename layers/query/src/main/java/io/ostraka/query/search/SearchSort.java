@@ -1,20 +1,24 @@
 package io.ostraka.query.search;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The order of a search's results: by its keys, and then by {@code _id}.
+ * The order of a search's results: by its keys, then by {@code _id}, and last by the shard key, because an
+ * {@code _id} can repeat across shards.
  *
  * <p>A page token is a position in this order. It holds the sort values and nothing about their shard, so it is valid wherever the
  * documents move. Tokens compare as strings in the order of their results, which lets a router merge by them.
@@ -29,6 +33,8 @@ public record SearchSort(List<Key> keys) {
      */
     public record Key(Optional<String> path, boolean descending, boolean missingHighest) {}
 
+    private record Decoded(List<byte[]> values, String suffix) {}
+
     static final BsonDocument BY_SCORE = BsonDocument.parse("{score: {$meta: 'searchScore'}}");
 
     private static final Key ID = new Key(Optional.of("_id"), false, false);
@@ -38,6 +44,8 @@ public record SearchSort(List<Key> keys) {
     private static final char ASCENDING_END = '-';
 
     private static final char DESCENDING_END = 'z';
+
+    private static final Pattern SUFFIX = Pattern.compile("[0-9a-f]{10,}" + ASCENDING_END);
 
     /** Sorts above every KeyString. */
     private static final byte[] HIGHEST = {-1};
@@ -84,8 +92,28 @@ public record SearchSort(List<Key> keys) {
         return token.toString();
     }
 
-    /** Reverses {@link #token}, or throws BadValue. */
+    /** Returns the optional end of a document's token. It identifies the key's pattern, which a resharding changes. */
+    public static String shardKeySuffix(ShardKey key, RawDocument document) {
+        return tag(key) + HexFormat.of().formatHex(key.keyOfStored(document)) + ASCENDING_END;
+    }
+
+    /** Whether a token ends with a value of this shard key. */
+    public boolean hasSuffixOf(String token, ShardKey key) {
+        return decode(token).suffix.startsWith(tag(key));
+    }
+
+    private static String tag(ShardKey key) {
+        return HexFormat.of()
+                .toHexDigits(Arrays.hashCode(
+                        RawDocument.of(key.withLayoutFields(0).toBson()).toByteArray()));
+    }
+
+    /** Reverses {@link #token}, with or without a suffix, or throws BadValue. */
     public List<byte[]> values(String token) {
+        return decode(token).values;
+    }
+
+    private Decoded decode(String token) {
         String prefix = prefix();
         if (!token.startsWith(prefix)) {
             throw invalidToken();
@@ -106,10 +134,11 @@ public record SearchSort(List<Key> keys) {
             values.add(Arrays.equals(value, HIGHEST) ? new byte[0] : value);
             start = end + 1;
         }
-        if (start != token.length()) {
+        String suffix = token.substring(start);
+        if (!suffix.isEmpty() && !SUFFIX.matcher(suffix).matches()) {
             throw invalidToken();
         }
-        return values;
+        return new Decoded(values, suffix);
     }
 
     /** Identifies the sort, so that another sort rejects its tokens. */

@@ -70,6 +70,7 @@ class SearchAbortTest {
                     recipient.snapshots(),
                     recipient::truncate,
                     (_, _) -> DocumentStream.of(List.of()),
+                    recipient::formatVersion,
                     recipient.diskMonitor(),
                     recipient.taskRunner(),
                     clock))) {

@@ -16,6 +16,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -306,6 +307,39 @@ class SearchPageTest {
             shop.rejects("{$search: {" + near + ", sort: {k: 1}, searchAfter: " + token + "}}", "the same sort");
             shop.rejects("{$search: {" + near + ", sort: {k: -1}, searchAfter: " + token + "}}", "the same sort");
         }
+    }
+
+    @Test
+    void pagesKeepDocumentsWithEqualIdsOnTwoShards() {
+        Admin admin = new Admin(client);
+        admin.run("{shardCollection: 'd.twins', key: {k: 1}}");
+        admin.run("{moveRange: 'd.twins', min: {k: 5}, max: {k: MaxKey}, toShard: 'shard1'}");
+        Searches twins = Searches.create(
+                database,
+                "twins",
+                DYNAMIC,
+                "{_id: 1, k: 9, n: 0}, {_id: 1, k: 1, n: 0}, {_id: 2, k: 2, n: 0}, {_id: 2, k: 8, n: 0}");
+        UnaryOperator<String> search = option -> "{$search: {" + ALL + ", sort: {n: -1}" + option
+                + "}}, {$project: {_id: '$k', at: {$meta: 'searchSequenceToken'}}}";
+        List<String> tokens = twins.run(search.apply("")).stream()
+                .map(found -> found.getString("at"))
+                .toList();
+        List<Integer> keys = List.of(1, 9, 2, 8);
+        for (int i = 0; i < keys.size(); i++) {
+            twins.finds(
+                    search.apply(", searchAfter: '" + tokens.get(i) + "'"),
+                    keys.subList(i + 1, keys.size()).toArray());
+            twins.finds(
+                    search.apply(", searchBefore: '" + tokens.get(i) + "'"),
+                    keys.subList(0, i).reversed().toArray());
+        }
+
+        // Release 0.5.0 ends a token with the _id. A token of another shard key counts as such a token.
+        String withoutKey = tokens.getFirst().replaceFirst("\\p{XDigit}+-$", "");
+        for (String token : List.of(withoutKey, withoutKey + "0000000000-")) {
+            twins.finds(search.apply(", searchAfter: '" + token + "'"), 2, 8);
+        }
+        twins.rejects(search.apply(", searchAfter: '" + withoutKey + "00'"), "the same sort");
     }
 
     @Test
