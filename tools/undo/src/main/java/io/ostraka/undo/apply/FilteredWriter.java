@@ -1,5 +1,8 @@
 package io.ostraka.undo.apply;
 
+import static io.ostraka.sync.client.Bsons.doc;
+
+import io.ostraka.command.request.RequestLimits;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.sync.client.Workers;
@@ -10,14 +13,17 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Writes to a collection that allows no transactions. After the comparison of the bytes, each write has the whole expected
- * document as its filter.
+ * document as its filter. If a command cannot hold both versions, the filter has the server's hash of that document.
  */
 @NullMarked
 record FilteredWriter(Statements statements, Workers workers) implements BatchWriter {
+    private static final BsonDocument HASH = doc("$toHashedIndexKey", "$$ROOT");
+
     @Override
     public Map<Integer, String> write(Batch batch) {
         Map<Integer, String> skipped = new TreeMap<>();
@@ -62,18 +68,35 @@ record FilteredWriter(Statements statements, Workers workers) implements BatchWr
         return switch (change.kind()) {
             case INSERT -> statements.insert(change.documents());
             case DELETE -> statements.delete(List.of(filter(change)));
-            case REPLACE ->
-                statements.update(List.of(new RawBuilder()
-                        .put("q", filter(change))
+            case REPLACE -> replace(filter(change), change.wanted().orElseThrow());
+        };
+    }
+
+    private long replace(RawDocument exact, RawDocument wanted) {
+        Optional<RawDocument> filter = exact.size() + wanted.size() <= RequestLimits.DOCUMENT_BYTES
+                ? Optional.of(exact)
+                : hashFilter(exact, wanted);
+        return filter.map(query -> statements.update(List.of(new RawBuilder()
+                        .put("q", query)
                         .openArray("u")
                         .openDocument("0")
                         .openDocument("$replaceWith")
-                        .put("$literal", change.wanted().orElseThrow())
+                        .put("$literal", wanted)
                         .close()
                         .close()
                         .close()
-                        .build()));
-        };
+                        .build())))
+                .orElse(0L);
+    }
+
+    /** Returns a short filter for the document that matches now. It overlooks a later change of a number's fraction alone. */
+    private Optional<RawDocument> hashFilter(RawDocument exact, RawDocument wanted) {
+        return statements
+                .evaluate(exact, HASH)
+                .map(hash -> new RawBuilder()
+                        .elements(statements.identity().address(wanted))
+                        .put("$expr", doc("$eq", List.of(HASH, hash)))
+                        .build());
     }
 
     private RawDocument filter(Change change) {

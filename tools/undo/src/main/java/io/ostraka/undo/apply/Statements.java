@@ -16,8 +16,10 @@ import io.ostraka.undo.plan.Identity;
 import io.ostraka.undo.plan.StoredDocuments;
 import io.ostraka.undo.source.CollectionInfo;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -67,6 +69,15 @@ final class Statements {
                         .map(MongoCursor::next)
                         .map(Bsons::raw)
                         .onClose(cursor::close));
+    }
+
+    /** Returns the value of an expression for the first document that matches. */
+    Optional<BsonValue> evaluate(RawDocument filter, BsonDocument expression) {
+        return Optional.ofNullable(endpoint.collection(namespace.toString())
+                        .find(session, new RawBsonDocument(filter.toByteArray()))
+                        .projection(Bsons.doc("_id", 0, "value", expression))
+                        .first())
+                .map(found -> found.get("value"));
     }
 
     /** Returns the number of documents that it deleted. */
