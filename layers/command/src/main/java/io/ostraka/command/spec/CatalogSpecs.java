@@ -61,7 +61,7 @@ public final class CatalogSpecs {
     public static final CommandSpec<ListIndexesRequest> LIST_INDEXES =
             CommandSpec.of("listIndexes", read("listIndexes")).withParser(ListIndexesRequest::parse);
 
-    /** {@code {snapshotCatalog: 1, collection?}}. Lists a database, or describes a collection, at {@code atClusterTime} or now. */
+    /** {@code {snapshotCatalog: 1, collection?, uuid?}}. Lists a database, or describes a collection, at {@code atClusterTime} or now. */
     public static final CommandSpec<SnapshotCatalogRequest> SNAPSHOT_CATALOG = CommandSpec.of(
                     "snapshotCatalog", database("listCollections", READ))
             .withParser(SnapshotCatalogRequest::parse)

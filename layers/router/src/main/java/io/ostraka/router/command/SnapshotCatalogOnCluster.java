@@ -7,6 +7,7 @@ import io.ostraka.command.transaction.SnapshotTime;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.TimeEncoding;
@@ -21,6 +22,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -56,6 +59,14 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
         times.checkReadConcern(operation); // The members trust the time.
         Reader reader = new Reader(
                 services, request.database(), SnapshotTime.of(operation).orElseGet(times::next), operation);
+        if (request.uuid().isPresent()) {
+            return new RawBuilder()
+                    .put(
+                            SnapshotCatalogRequest.IN_OTHER_DATABASE,
+                            reader.isInOtherDatabase(
+                                    new BsonBinary(request.uuid().get())))
+                    .build();
+        }
         return request.collection().map(reader::describe).orElseGet(reader::list);
     }
 
@@ -136,6 +147,33 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
             RawBuilder reply = new RawBuilder().openDocument("collection").elements(description.document());
             tracked.ifPresent(sharding -> reply.put("sharding", sharding));
             return reply.close().build();
+        }
+
+        boolean isInOtherDatabase(BsonBinary uuid) {
+            Optional<BsonDocument> tracked =
+                    first("collections", new Document("uuid", uuid), BsonDocument.parse("{_id: 1}"));
+            if (tracked.isPresent()) {
+                return !Namespace.parse(tracked.get().getString("_id").getValue())
+                        .database()
+                        .equals(database);
+            }
+            // A rename needs a common primary shard, but either database can have moved there since.
+            Optional<ShardId> own = primaryShard();
+            return config("databases", new Document("projection", new Document("primary", 1))).stream()
+                    .map(found -> new ShardId(found.getString("primary").getValue()))
+                    .distinct()
+                    .anyMatch(shard -> {
+                        try {
+                            return BsonBoolean.TRUE.equals(ask(shard, new RawBuilder().put("uuid", uuid))
+                                    .get(SnapshotCatalogRequest.IN_OTHER_DATABASE));
+                        } catch (CommandException e) {
+                            // An unrelated shard that is down or has a shorter history must not prevent an undo.
+                            if (own.equals(Optional.of(shard))) {
+                                throw e;
+                            }
+                            return false;
+                        }
+                    });
         }
 
         private Optional<ShardId> primaryShard() {

@@ -9,7 +9,6 @@ import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
-import io.ostraka.acceptance.undo.UndoRun;
 import java.io.IOException;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
@@ -35,8 +34,6 @@ class AutomationTest {
             data(server.client()).insertOne(new Document());
             assertThat(admin.run("{hello: 1}")).doesNotContainKeys("setName", "hosts");
             assertThatThrownBy(() -> admin.run("{replSetGetStatus: 1}")).hasMessageContaining("NoReplicationEnabled");
-            assertThat(new UndoRun("mongodb://" + server.address(), "--ns", "test").exitsWith(1))
-                    .contains("--setParameter strictStandalone=false");
             for (String name : List.of(
                     "syncdelay",
                     "maxIndexBuildMemoryUsageMegabytes",

@@ -52,6 +52,23 @@ class SecuredUndoTest {
                     .contains("--uri URI --revert")
                     .doesNotContain("hunter2");
             assertThat(db.contents("c")).isEqualTo(before);
+
+            db.admin("{createUser: 'owner', pwd: 'hunter2', roles: [{role: 'dbOwner', db: 'd'}]}");
+            BsonTimestamp beforeDrop = db.now();
+            Object[] drop = {"--ns", "d", "--time", beforeDrop, "--dir", directory.resolve("drop")};
+            db.run("{drop: 'c'}");
+            UndoRun owner = new UndoRun("mongodb://owner:hunter2@127.0.0.1:" + cluster.port(), drop);
+            assertThat(owner.succeeds()).contains("insert 20", "cannot read the placement of d.c");
+            assertThat(owner.with("--apply").exitsWith(1)).contains("needs the role clusterManager");
+            assertThat(db.describe()).isEmpty();
+
+            // The saved documents are enough once the history has expired.
+            History.expire(cluster.configConnectionString(), beforeDrop);
+            assertThat(new UndoRun(cluster.connectionString(), drop)
+                            .with("--apply")
+                            .succeeds())
+                    .contains("No source has the placement of d.c");
+            assertThat(db.contents("c")).isEqualTo(before);
         }
     }
 }

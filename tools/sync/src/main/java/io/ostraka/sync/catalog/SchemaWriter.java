@@ -29,6 +29,14 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
 
     /** Creates and shards a collection. Indexes that are neither unique nor needed for sharding are left for later. */
     public void create(Definition wanted) {
+        createAndShard(wanted);
+        createIndexes(
+                wanted,
+                wanted.indexes().stream().filter(index -> flag(index, "unique")).toList());
+    }
+
+    /** Creates and shards a collection, with only the indexes that its shard key needs. */
+    public void createAndShard(Definition wanted) {
         write("create", wanted, wanted.options());
         Placement placement = wanted.placement();
         if (placement.isSharded() && !hasKeyDefaults(wanted)) {
@@ -49,6 +57,7 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
                 Optional.ofNullable(placement.fields().get("colocateFields"))
                         .ifPresent(count -> command.put("colocateFields", count));
             }
+            Optional.ofNullable(placement.fields().get("layout")).ifPresent(layout -> command.put("layout", layout));
             placement
                     .globalUniqueIndexes()
                     .filter(_ -> target.isOstraka())
@@ -60,9 +69,6 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
                 target.admin(doc("setShardKey", wanted.namespace(), "default", defaults));
             }
         }
-        createIndexes(
-                wanted,
-                wanted.indexes().stream().filter(index -> flag(index, "unique")).toList());
     }
 
     /** Whether an earlier attempt has set the key's defaults, after which {@code shardCollection} cannot be repeated. */
@@ -86,6 +92,11 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
         List<BsonDocument> supporting = wanted.indexes().stream()
                 .filter(wanted.placement()::isSupportedBy)
                 .toList();
+        List<BsonDocument> plain =
+                supporting.stream().filter(index -> !flag(index, "unique")).toList();
+        if (!plain.isEmpty() && !flag(wanted.placement().fields(), "unique")) {
+            return plain;
+        }
         boolean nameTaken =
                 wanted.indexes().stream().anyMatch(index -> text(index, "name").equals(Indexes.defaultName(key)));
         return supporting.isEmpty() && nameTaken ? List.of(Indexes.onShardKey(key, wanted.indexes())) : supporting;

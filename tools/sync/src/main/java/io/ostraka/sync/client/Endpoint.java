@@ -38,8 +38,6 @@ public final class Endpoint implements AutoCloseable {
     /** MongoDB 6.0, which added write blocks and the change events of DDL operations. */
     private static final int MIN_WIRE_VERSION = 17;
 
-    private static final int UNKNOWN_FIELD = 40415;
-
     private final Function<String, MongoClient> connect;
     private final MongoClient client;
     private final String version;
@@ -67,7 +65,8 @@ public final class Endpoint implements AutoCloseable {
             sharded = text(hello, "msg").equals("isdbgrid");
             BsonDocument build = admin(doc("buildInfo", 1));
             ostraka = build.containsKey("ostraka");
-            if (!sharded && !hello.containsKey("setName")) {
+            // A standalone Ostraka server only hides its replica set, whose identity is all that an application lacks.
+            if (!sharded && !hello.containsKey("setName") && (identified || !ostraka)) {
                 throw new SyncException("it is neither a replica set nor a sharded cluster"
                         + (ostraka
                                 ? ". Restart a standalone Ostraka server, such as the mongo image, with --setParameter strictStandalone=false."
@@ -106,7 +105,7 @@ public final class Endpoint implements AutoCloseable {
             admin(doc("insert", "ostraka_sync", "documents", List.of(), "bypassEmptyTsReplacement", true));
             return true;
         } catch (MongoCommandException e) {
-            return e.getCode() != UNKNOWN_FIELD;
+            return e.getCode() != Failures.UNKNOWN_FIELD;
         }
     }
 

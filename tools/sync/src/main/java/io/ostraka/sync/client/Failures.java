@@ -24,6 +24,7 @@ public final class Failures {
     public static final int HISTORY_LOST = 286;
     public static final int WRITES_BLOCKED = 371;
     public static final int DUPLICATE_KEY = 11000;
+    public static final int UNKNOWN_FIELD = 40415;
     private static final int OUT_OF_DISK_SPACE = 14031;
 
     /** Unreachable hosts, elections, shutdowns and timeouts. */

@@ -11,6 +11,7 @@ import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Output;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.file.RecordFile;
+import io.ostraka.undo.plan.Batch;
 import io.ostraka.undo.plan.Change;
 import io.ostraka.undo.plan.CollectionPlan;
 import io.ostraka.undo.plan.Meter;
@@ -23,6 +24,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Comparator;
 import java.util.List;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -63,9 +65,6 @@ public final class Applier {
     /** Returns a line for each index that could not be built. */
     public List<String> run() {
         abortInterrupted(deployment, plan);
-        plan.collections().stream()
-                .sorted(Comparator.comparing(Applier::followsAnother))
-                .forEach(this::create);
         try (ClientSession session = deployment.endpoint().client().startSession()) {
             RecordFile.write(
                     plan.directory().resolve(SESSION),
@@ -73,8 +72,15 @@ public final class Applier {
                             Bsons.raw(Bsons.encode(session.getServerSession().getIdentifier()))
                                     .toByteArray()));
             plan.collections().stream()
-                    .filter(each -> !each.collection().isView())
-                    .forEach(each -> write(each, session));
+                    .sorted(Comparator.comparing(Applier::followsAnother))
+                    .forEach(each -> create(each, session));
+            for (CollectionPlan collection : plan.collections()) {
+                deployment.workers().retryStep(new PlacementRestorer(deployment, collection, output)::forbidMigrations);
+                if (!collection.collection().isView()) {
+                    checkExists(collection);
+                    write(collection, session, _ -> true);
+                }
+            }
         }
         return plan.collections().stream()
                 .flatMap(each ->
@@ -88,20 +94,32 @@ public final class Applier {
                 .anyMatch(leader -> !text(leader, "_id").equals(collection.namespace()));
     }
 
-    private void create(CollectionPlan collection) {
-        if (collection.schema().creates() && !Files.exists(collection.file(CREATED))) {
+    private void create(CollectionPlan collection, ClientSession session) {
+        if (collection.schema().preparesCollection() && !Files.exists(collection.file(CREATED))) {
+            if (!collection.collection().isView() && exists(collection)) {
+                // The application has created it again, and its documents can violate a unique index or the shard key.
+                write(collection, session, batch -> batch.changes().getFirst().kind() != Change.Kind.INSERT);
+            }
             deployment.workers().retryStep(new SchemaRestorer(deployment, collection, output)::create);
             RecordFile.write(collection.file(CREATED), _ -> {});
         }
     }
 
-    private void write(CollectionPlan collection, ClientSession session) {
+    private boolean exists(CollectionPlan collection) {
         Scope own = new Scope(List.of(collection.namespace()), RawDocument.EMPTY);
-        if (deployment.present(own).read(StateReader::collections).isEmpty()) {
+        return !deployment.present(own).read(StateReader::collections).isEmpty();
+    }
+
+    private void checkExists(CollectionPlan collection) {
+        if (!exists(collection)) {
             throw new UndoException(
                     collection.namespace()
                             + " was dropped or renamed during the undo. To start another, repeat the command with a new --dir.");
         }
+    }
+
+    /** Writes the unfinished batches, up to the first that is not selected. */
+    private void write(CollectionPlan collection, ClientSession session, Predicate<Batch> selected) {
         Statements statements = new Statements(
                 deployment.endpoint(),
                 session,
@@ -113,10 +131,12 @@ public final class Applier {
         meter.begin("Writing " + collection.namespace(), collection.bytes());
         try (Journal journal = new Journal(collection)) {
             Io.run(() -> Durable.sync(plan.directory()));
-            long finished = journal.finishedBatches();
-            collection.forEachBatch(number -> number >= finished, (batch, _) -> {
-                journal.record(writer.write(batch));
-                meter.transfer(batch.changes().stream().mapToLong(Change::bytes).sum());
+            collection.forEachBatch(number -> number == journal.finishedBatches(), (batch, _) -> {
+                if (selected.test(batch)) {
+                    journal.record(writer.write(batch));
+                    meter.transfer(
+                            batch.changes().stream().mapToLong(Change::bytes).sum());
+                }
             });
         }
     }

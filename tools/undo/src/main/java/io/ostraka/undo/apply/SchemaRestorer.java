@@ -22,7 +22,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Creates a collection as it was, with its placement and its indexes. Idempotent. */
@@ -36,17 +35,29 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
         return new SchemaWriter(endpoint(), deployment.workers()::checkRunning);
     }
 
-    /** Creates and shards the collection, with its unique indexes. */
+    /** Creates and places the collection, with its unique indexes. */
     void create() {
+        PlacementRestorer placement = new PlacementRestorer(deployment, plan, output);
         List<BsonDocument> peers = shardedPeers();
         Definition definition = definition(peers);
         definition.missingZones(endpoint()).stream().findFirst().ifPresent(zone -> {
             throw new UndoException(plan.namespace() + " used the zone '" + zone
                     + "', which no shard has. Run sh.addShardToZone(), and repeat the command.");
         });
-        writer().create(definition);
+        if (plan.schema().creates()) {
+            placement.createDatabase();
+            writer().createAndShard(definition);
+        }
+        placement.moveCollection();
+        placement.configureBalancing();
+        for (BsonDocument index : definition.indexes()) {
+            if (flag(index, "unique")) {
+                // Documents that stay can hold duplicates. buildIndexes tries again, and reports that.
+                var _ = build(index, () -> writer().createIndexes(definition, List.of(index)));
+            }
+        }
         if (definition.placement().parent().isEmpty()) {
-            restoreRanges();
+            placement.moveRanges();
             peers.forEach(this::attach);
         }
     }
@@ -79,6 +90,9 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
                     .fields());
             Optional.ofNullable(collection.sharding().get("keyDefaults"))
                     .ifPresent(defaults -> placement.put("keyDefaults", defaults));
+            if (!layout.entry().isEmpty() && !layout.entry().containsKey("layoutFields")) {
+                placement.putAll(doc("layout", "insertion"));
+            }
             if (!peers.isEmpty() && !text(layout.group().getFirst(), "_id").equals(plan.namespace())) {
                 placement.putAll(colocation(text(peers.getFirst(), "_id")));
             }
@@ -113,27 +127,6 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
                 })
                 .ifPresent(reason -> output.warn(
                         "Cannot colocate " + text(member, "_id") + " with " + plan.namespace() + " again: " + reason));
-    }
-
-    /** Puts each range on its former shard, where repeated {@code _id}s do not meet. The balancer covers for what is rejected. */
-    private void restoreRanges() {
-        boolean hashed = plan.collection().sharding().getDocument("key", doc()).values().stream()
-                .findFirst()
-                .filter(BsonValue::isString)
-                .isPresent();
-        List<BsonDocument> ranges = hashed || !endpoint().isSharded()
-                ? List.of()
-                : plan.schema().layout().ranges();
-        ranges.stream()
-                .skip(1)
-                .forEach(range -> attempt(doc("split", plan.namespace(), "middle", range.getDocument("min"))));
-        ranges.forEach(range -> attempt(
-                doc("moveRange", plan.namespace(), "min", range.getDocument("min"), "toShard", text(range, "shard"))));
-    }
-
-    private void attempt(BsonDocument command) {
-        deployment.workers().checkRunning();
-        var _ = Failures.rejection(() -> endpoint().admin(command));
     }
 
     /** Builds the indexes, and returns a line for each that the server rejected. */

@@ -34,6 +34,7 @@ public final class ChangeWriter implements ChangeSink, AutoCloseable {
     private final UniqueKeys uniqueKeys;
     private final KeyHandovers handovers = new KeyHandovers();
     private long handedOver;
+    private long rowsBeforeInserts;
 
     public ChangeWriter(CollectionPlan plan, Path scratch) {
         this.plan = plan;
@@ -86,6 +87,9 @@ public final class ChangeWriter implements ChangeSink, AutoCloseable {
         ByteBuffer row = ByteBuffer.allocate(Integer.BYTES + Long.BYTES * entries.size())
                 .putInt(entries.stream().mapToInt(KeyHandovers.Entry::bytes).sum());
         entries.forEach(entry -> row.putLong(entry.offset()));
+        if (phase != Phase.INSERT) {
+            rowsBeforeInserts++;
+        }
         order.add(
                 ByteBuffer.allocate(1 + Long.BYTES)
                         .put((byte) List.of(Phase.values()).indexOf(phase))
@@ -106,13 +110,19 @@ public final class ChangeWriter implements ChangeSink, AutoCloseable {
     private void writeBatches(RecordFile file) {
         ByteArrayOutputStream offsets = new ByteArrayOutputStream();
         long bytes = 0;
+        long number = 0;
         for (Iterator<KeyedRuns.Row> rows = order.sorted(); rows.hasNext(); ) {
             byte[] row = rows.next().value();
             byte[] own = Arrays.copyOfRange(row, Integer.BYTES, row.length);
             int size = ByteBuffer.wrap(row).getInt();
             boolean swap = own.length > Long.BYTES;
+            // The collection is sharded and indexed between these batches.
+            boolean firstInsert = number++ == rowsBeforeInserts && plan.schema().preparesCollection();
             if (offsets.size() > 0
-                    && (swap || bytes + size > Batch.MAX_BYTES || offsets.size() == Batch.MAX_CHANGES * Long.BYTES)) {
+                    && (swap
+                            || firstInsert
+                            || bytes + size > Batch.MAX_BYTES
+                            || offsets.size() == Batch.MAX_CHANGES * Long.BYTES)) {
                 file.append(offsets.toByteArray(), new byte[0]);
                 offsets.reset();
                 bytes = 0;

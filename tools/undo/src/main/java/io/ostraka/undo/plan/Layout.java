@@ -3,21 +3,26 @@ package io.ostraka.undo.plan;
 import static io.ostraka.sync.client.Bsons.doc;
 import static io.ostraka.sync.client.Bsons.text;
 
+import com.mongodb.MongoException;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Failures;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.source.CollectionInfo;
+import io.ostraka.undo.source.Scope;
 import io.ostraka.undo.source.StateReader;
+import io.ostraka.undo.source.UnavailableException;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Where a sharded collection was placed, from the config database of its time. */
+/** Where a collection was placed and how it was balanced, from the config database of its time. */
 @NullMarked
 public record Layout(BsonDocument stored) {
     public static final Layout NONE = new Layout(doc());
@@ -25,16 +30,30 @@ public record Layout(BsonDocument stored) {
     /** Each range costs a migration. A collection with more is left to the balancer. */
     private static final int MAX_RANGES = 1_000;
 
+    /** A layout that cannot be read is not saved, so that another user or source can supply it later. */
     public static Layout of(SavedState state, CollectionInfo collection) {
-        return collection.isSharded()
-                ? new Layout(state.saved(
-                                Io.nameOf(collection.namespace()) + ".layout",
-                                reader -> List.of(read(reader, collection)))
-                        .getFirst())
-                : NONE;
+        try {
+            return new Layout(state.saved(
+                            Io.nameOf(collection.namespace()) + ".layout", reader -> List.of(read(reader, collection)))
+                    .getFirst());
+        } catch (UnavailableException e) {
+            return new Layout(doc("expired", true));
+        } catch (MongoException e) {
+            if (e.getCode() == Failures.UNAUTHORIZED) {
+                return new Layout(doc("denied", true));
+            }
+            throw e;
+        }
     }
 
     private static BsonDocument read(StateReader reader, CollectionInfo collection) {
+        BsonDocument layout = collection.sharding().isEmpty() ? doc() : readTracked(reader, collection);
+        find(reader, "databases", doc("_id", Scope.databaseOf(collection.namespace())), database -> database)
+                .forEach(database -> layout.put("primary", database.getString("primary")));
+        return layout;
+    }
+
+    private static BsonDocument readTracked(StateReader reader, CollectionInfo collection) {
         List<BsonDocument> group = collection.sharding().get("colocation") instanceof BsonDocument membership
                 ? find(
                         reader,
@@ -42,7 +61,9 @@ public record Layout(BsonDocument stored) {
                         doc("colocation.group", membership.getObjectId("group")),
                         member -> member)
                 : List.of();
+        List<BsonDocument> entry = find(reader, "collections", doc("_id", collection.namespace()), found -> found);
         return doc(
+                "entry", entry.isEmpty() ? doc() : entry.getFirst(),
                 "tags", find(reader, "tags", doc("ns", collection.namespace()), tag -> tag),
                 "ranges", ranges(reader, collection),
                 "group",
@@ -74,6 +95,34 @@ public record Layout(BsonDocument stored) {
         try (Stream<RawDocument> found = reader.read("config." + collection, RawDocument.of(filter))) {
             return found.map(RawDocument::toBson).map(shorten).toList();
         }
+    }
+
+    /** Whether the user may not read the config database. */
+    public boolean isDenied() {
+        return Bsons.flag(stored, "denied");
+    }
+
+    /** Whether no source had the config database of that time. */
+    public boolean isExpired() {
+        return Bsons.flag(stored, "expired");
+    }
+
+    /** Returns the primary shard of its database. */
+    public Optional<String> primaryShard() {
+        return Optional.of(text(stored, "primary")).filter(name -> !name.isEmpty());
+    }
+
+    /** Returns its whole document of {@code config.collections}, or an empty one. */
+    public BsonDocument entry() {
+        return stored.getDocument("entry", doc());
+    }
+
+    /** Returns the shard of an unsharded collection that was moved. */
+    public Optional<String> movedTo() {
+        return ranges().stream()
+                .filter(_ -> Bsons.flag(entry(), "unsplittable"))
+                .map(range -> text(range, "shard"))
+                .findFirst();
     }
 
     /** Returns its documents of {@code config.tags}. */

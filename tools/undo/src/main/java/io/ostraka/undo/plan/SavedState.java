@@ -11,6 +11,7 @@ import io.ostraka.undo.source.CollectionInfo;
 import io.ostraka.undo.source.Scope;
 import io.ostraka.undo.source.State;
 import io.ostraka.undo.source.StateReader;
+import io.ostraka.undo.source.UnavailableException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
@@ -69,6 +70,22 @@ public final class SavedState {
         // The target of $out gets the UUID of a temporary collection.
         namespaces.values().removeIf(namespace -> !Catalog.isUserNamespace(namespace));
         return namespaces;
+    }
+
+    /** Whether a later collection is known to have been in another database. */
+    public boolean wasInOtherDatabase(CollectionInfo later) {
+        String database = Scope.databaseOf(later.namespace());
+        try {
+            return later.uuids().stream()
+                    .anyMatch(uuid -> !saved(
+                                    Io.nameOf(database + "." + uuid.asBinary().asUuid()) + ".elsewhere",
+                                    reader -> reader.isInOtherDatabase(uuid.asBinary(), database)
+                                            ? List.of(new BsonDocument())
+                                            : List.of())
+                            .isEmpty());
+        } catch (UnavailableException e) {
+            return false; // Saved documents stay usable after the history has expired.
+        }
     }
 
     /** Returns a few documents that are derived from the state. */

@@ -28,11 +28,11 @@ public record SchemaPlan(boolean creates, Layout layout, List<BsonDocument> inde
         return new SchemaPlan(true, layout, past.indexes(), past.searchIndexes());
     }
 
-    /** Brings back the indexes of a past collection that none of its later states has. */
-    public static SchemaPlan missingIndexes(CollectionInfo past, List<CollectionInfo> later) {
+    /** Brings back the indexes of a past collection that none of its later states has, and moves it as the layout says. */
+    public static SchemaPlan missingIndexes(CollectionInfo past, List<CollectionInfo> later, Layout layout) {
         return new SchemaPlan(
                 false,
-                Layout.NONE,
+                layout,
                 missing(past, later, CollectionInfo::indexes),
                 missing(past, later, CollectionInfo::searchIndexes));
     }
@@ -48,8 +48,13 @@ public record SchemaPlan(boolean creates, Layout layout, List<BsonDocument> inde
                 .toList();
     }
 
+    /** Whether the collection is created or moved before documents are inserted. */
+    public boolean preparesCollection() {
+        return creates || layout.movedTo().isPresent();
+    }
+
     public boolean isEmpty() {
-        return !creates && indexes.isEmpty() && searchIndexes.isEmpty();
+        return !preparesCollection() && indexes.isEmpty() && searchIndexes.isEmpty();
     }
 
     static SchemaPlan of(BsonDocument stored) {

@@ -120,6 +120,7 @@ final class Summary {
                                     + collection.sharding().getDocument("key").toJson()
                             : ""));
         }
+        plan.schema().layout().movedTo().ifPresent(shard -> lines.add("  move the collection to " + shard));
         plan.schema().indexes().forEach(index -> lines.add("  create the index " + text(index, "name")));
         plan.schema().searchIndexes().forEach(index -> lines.add("  create the search index " + text(index, "name")));
         examples.values().forEach(some -> some.forEach(example -> lines.add("  " + example)));

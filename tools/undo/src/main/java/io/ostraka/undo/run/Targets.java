@@ -79,6 +79,9 @@ record Targets(
                     : Optional.empty();
         }
         checkNotRenamed(present);
+        if ((before == null || !present.continues(before)) && past.wasInOtherDatabase(present)) {
+            throw renamed("A collection of another database", present);
+        }
         if (before == null) {
             output.warn(namespace + " did not exist at that time, so its documents in the scope will be deleted.");
             return Optional.of(new CollectionPlan(directory, present, SchemaPlan.NOTHING));
@@ -93,10 +96,14 @@ record Targets(
                 .filter(name -> !name.equals(present.namespace()))
                 .findFirst()
                 .ifPresent(name -> {
-                    throw new ObstacleException(
-                            name + " was renamed to " + present.namespace()
-                                    + " since, and the undo would delete its documents. Rename it back and repeat the command, or use --into.");
+                    throw renamed(name, present);
                 });
+    }
+
+    private static ObstacleException renamed(String source, CollectionInfo present) {
+        return new ObstacleException(
+                source + " was renamed to " + present.namespace()
+                        + " since, and the undo would delete its documents. Rename it back and repeat the command, or use --into.");
     }
 
     private CollectionPlan existing(Path directory, CollectionInfo before, CollectionInfo present) {
@@ -127,11 +134,29 @@ record Targets(
         }
         List<CollectionInfo> later = Stream.concat(Stream.of(present), Stream.ofNullable(atEnd.get(before.namespace())))
                 .toList();
-        return new CollectionPlan(directory, present, SchemaPlan.missingIndexes(before, later));
+        Layout layout = recreated && before.isMoved() ? layout(before) : Layout.NONE;
+        return new CollectionPlan(directory, present, SchemaPlan.missingIndexes(before, later, layout));
     }
 
     private CollectionPlan creating(Path directory, CollectionInfo before) {
-        return new CollectionPlan(directory, before, SchemaPlan.creating(before, Layout.of(past, before)));
+        return new CollectionPlan(directory, before, SchemaPlan.creating(before, layout(before)));
+    }
+
+    private Layout layout(CollectionInfo before) {
+        Layout layout = Layout.of(past, before);
+        if (layout.isDenied() && before.isSharded()) {
+            output.warn(
+                    "This user cannot read the placement of " + before.namespace()
+                            + ". To keep it, repeat the command as a user with the role clusterManager before the history expires.");
+        } else if (layout.isDenied() && before.isMoved()) {
+            output.warn(
+                    before.namespace()
+                            + " was moved to a shard, but returns on the primary shard, because this user lacks the role clusterManager.");
+        } else if (layout.isExpired() && !before.sharding().isEmpty()) {
+            output.warn("No source has the placement of " + before.namespace()
+                    + " any more. It returns without its former shards, zones, colocation and balancing settings.");
+        }
+        return layout;
     }
 
     private boolean isWhole() {

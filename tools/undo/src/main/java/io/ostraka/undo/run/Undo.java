@@ -5,6 +5,7 @@ import io.ostraka.undo.apply.Applier;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.plan.CollectionPlan;
 import io.ostraka.undo.plan.Plan;
+import io.ostraka.undo.source.UndoException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -22,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 public record Undo(Context context, Planner planner, Optional<String> program, String mode) {
     /** Reports what {@link #apply} would do. */
     public void preview() {
+        announceDirectory();
         if (context.workspace().unfinishedRun(mode).isPresent()) {
             print("An earlier run was interrupted. --apply resumes it, and this report shows what differs now.");
         }
@@ -34,6 +36,7 @@ public record Undo(Context context, Planner planner, Optional<String> program, S
 
     /** Returns whether everything was restored. */
     public boolean apply(boolean bypassValidation) {
+        announceDirectory();
         Optional<Plan> unfinished = context.workspace().unfinishedRun(mode);
         unfinished.ifPresent(run -> print("Resuming " + run.directory()));
         Plan plan = unfinished.orElseGet(this::plan);
@@ -44,6 +47,7 @@ public record Undo(Context context, Planner planner, Optional<String> program, S
                 print("There is nothing to write.");
                 return skipped.isEmpty();
             }
+            plan.collections().forEach(this::checkMayShard);
             plan = context.workspace().start(plan);
         }
         planner.beforeApplying();
@@ -62,6 +66,23 @@ public record Undo(Context context, Planner planner, Optional<String> program, S
         print((complete ? "Done." : "Done, except for the above.") + " Delete "
                 + context.workspace().directory() + " when you no longer need its documents.");
         return complete;
+    }
+
+    private void announceDirectory() {
+        if (context.workspace().isFallback()) {
+            print("Saving the documents in " + context.workspace().directory()
+                    + ". Use --dir to choose another directory.");
+        }
+    }
+
+    /** A run that started without the placement would also resume without it. */
+    private void checkMayShard(CollectionPlan collection) {
+        if (collection.collection().isSharded() && collection.schema().layout().isDenied()) {
+            throw new UndoException("Restoring the sharded collection " + collection.namespace()
+                    + " needs the role clusterManager. Nothing was written. Repeat the command as such a user, with --dir "
+                    + Reporter.quote(
+                            context.workspace().directory().toAbsolutePath().toString()) + ".");
+        }
     }
 
     private Plan plan() {

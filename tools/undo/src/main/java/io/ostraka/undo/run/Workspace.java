@@ -7,9 +7,12 @@ import io.ostraka.undo.file.RecordFile;
 import io.ostraka.undo.plan.Plan;
 import io.ostraka.undo.source.UndoException;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.channels.FileChannel;
 import java.nio.channels.OverlappingFileLockException;
 import java.nio.charset.StandardCharsets;
+import java.nio.file.AccessDeniedException;
+import java.nio.file.FileAlreadyExistsException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardOpenOption;
@@ -40,17 +43,27 @@ public final class Workspace implements AutoCloseable {
     private static final String RUN = "run-";
 
     private final Path directory;
+    private final boolean fallback;
     private final FileChannel lock;
 
-    private Workspace(Path directory, FileChannel lock) {
+    private Workspace(Path directory, boolean fallback, FileChannel lock) {
         this.directory = directory;
+        this.fallback = fallback;
         this.lock = lock;
     }
 
     /** Opens or creates the directory of a request. Its default name follows from the request, so a repeated command finds it. */
     public static Workspace open(Optional<Path> given, BsonDocument request) {
         String json = request.toJson();
-        Path directory = given.orElseGet(() -> Path.of("undo-" + Io.nameOf(json)));
+        Path directory = given.orElseGet(() -> DefaultDirectory.ofThisProcess().choose("undo-" + Io.nameOf(json)));
+        try {
+            return open(directory, given.isEmpty() && directory.isAbsolute(), json);
+        } catch (UncheckedIOException e) {
+            throw unwritable(directory, e);
+        }
+    }
+
+    private static Workspace open(Path directory, boolean fallback, String json) {
         Path stored = directory.resolve(REQUEST);
         if (!Files.exists(stored)
                 && !Io.get(() -> Directories.list(directory, "(?!lock$|request\\.partial$|lost\\+found$).*"))
@@ -58,7 +71,7 @@ public final class Workspace implements AutoCloseable {
             throw new UndoException(directory + " is not empty. Choose an empty or new directory.");
         }
         Io.run(() -> PrivateFiles.restrict(Io.directory(directory)));
-        Workspace workspace = new Workspace(directory, lock(directory));
+        Workspace workspace = new Workspace(directory, fallback, lock(directory));
         try {
             byte[] encoded = json.getBytes(StandardCharsets.UTF_8);
             if (!Files.exists(stored)) {
@@ -77,6 +90,26 @@ public final class Workspace implements AutoCloseable {
 
     /** Excludes other processes from a directory until the result is closed. */
     public static FileChannel lock(Path directory) {
+        try {
+            return openLock(directory);
+        } catch (UncheckedIOException e) {
+            throw unwritable(directory, e);
+        }
+    }
+
+    private static UndoException unwritable(Path directory, UncheckedIOException failure) {
+        String reason = switch (failure.getCause()) {
+            case AccessDeniedException _ -> "permission denied";
+            case FileAlreadyExistsException file -> file.getFile() + " is not a directory";
+            case null, default -> String.valueOf(failure.getMessage());
+        };
+        return new UndoException(
+                "Cannot write to the directory " + directory.toAbsolutePath().normalize() + ": " + reason
+                        + ". Use a directory that this user owns and can write to.",
+                failure);
+    }
+
+    private static FileChannel openLock(Path directory) {
         return Io.get(() -> {
             FileChannel channel =
                     FileChannel.open(directory.resolve(LOCK), StandardOpenOption.CREATE, StandardOpenOption.WRITE);
@@ -99,6 +132,11 @@ public final class Workspace implements AutoCloseable {
 
     public Path directory() {
         return directory;
+    }
+
+    /** Whether the directory is neither the given one nor in the current directory. */
+    boolean isFallback() {
+        return fallback;
     }
 
     public Path scratch() {

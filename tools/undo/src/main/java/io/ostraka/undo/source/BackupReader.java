@@ -74,6 +74,19 @@ final class BackupReader implements StateReader, AutoCloseable {
         return uuids;
     }
 
+    /** Searches only the database's primary shard, because every other shard would have to be restored. */
+    @Override
+    public boolean isInOtherDatabase(BsonBinary uuid, String database) {
+        return config("collections", doc("uuid", uuid)).stream()
+                        .anyMatch(tracked ->
+                                !Scope.databaseOf(text(tracked.toBson(), "_id")).equals(database))
+                || primaryShard(database).stream().anyMatch(shard -> {
+                    try (Snapshot snapshot = stores.open(shard)) {
+                        return SnapshotCatalogCommand.isInOtherDatabase(snapshot.catalog(), uuid.asUuid(), database);
+                    }
+                });
+    }
+
     private Optional<CollectionInfo> describe(Namespace namespace) {
         return shards(namespace, scope.filter()).stream().findFirst().flatMap(shard -> {
             try (Snapshot snapshot = stores.open(shard)) {

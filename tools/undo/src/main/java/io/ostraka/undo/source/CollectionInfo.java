@@ -56,7 +56,12 @@ public record CollectionInfo(RawBsonDocument stored) {
     }
 
     public boolean isSharded() {
-        return !sharding().isEmpty() && !flag(sharding(), "unsplittable");
+        return !sharding().isEmpty() && !isMoved();
+    }
+
+    /** Whether {@code moveCollection} or {@code unshardCollection} placed it on one shard. */
+    public boolean isMoved() {
+        return flag(sharding(), "unsplittable");
     }
 
     public List<String> shardKeyFields() {

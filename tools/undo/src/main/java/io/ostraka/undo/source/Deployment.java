@@ -41,6 +41,10 @@ public record Deployment(
         if (flag(listing, "clusterMember")) {
             throw new UndoException("The server is a shard or config server. Connect to a router.");
         }
+        if (flag(listing, "detached")) {
+            throw new UndoException(
+                    "The server is a replica set member that was started without --replSet. Connect to its replica set.");
+        }
         return new Deployment(
                 endpoint,
                 workers,

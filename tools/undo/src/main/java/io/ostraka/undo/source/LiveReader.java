@@ -3,17 +3,21 @@ package io.ostraka.undo.source;
 import static io.ostraka.sync.client.Bsons.doc;
 
 import com.mongodb.ClientSessionOptions;
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCursor;
+import io.ostraka.command.request.catalog.SnapshotCatalogRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.client.Failures;
 import io.ostraka.sync.client.Workers;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
 import java.util.stream.Stream;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.RawBsonDocument;
@@ -51,6 +55,18 @@ public record LiveReader(Endpoint endpoint, Scope scope, Optional<BsonTimestamp>
     @Override
     public BsonDocument uuids(String database) {
         return listing(database).getDocument("uuids");
+    }
+
+    @Override
+    public boolean isInOtherDatabase(BsonBinary uuid, String database) {
+        try {
+            return Bsons.flag(catalog(database, doc("uuid", uuid)), SnapshotCatalogRequest.IN_OTHER_DATABASE);
+        } catch (MongoCommandException e) {
+            if (e.getCode() == Failures.UNKNOWN_FIELD) {
+                return false; // Release 0.5.0 cannot tell.
+            }
+            throw e;
+        }
     }
 
     private RawBsonDocument catalog(String database, BsonDocument arguments) {

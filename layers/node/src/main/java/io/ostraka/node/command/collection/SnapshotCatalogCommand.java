@@ -19,6 +19,7 @@ import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replicaset.ReplicaSetConfig;
 import java.util.List;
+import java.util.UUID;
 import java.util.function.IntSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -30,8 +31,9 @@ import org.jspecify.annotations.NullMarked;
  * Implements {@code snapshotCatalog}, with which {@code ostraka undo} reads the definitions of a past time.
  *
  * <pre>
- * { snapshotCatalog: 1 }              →  { uuids: { name: UUID }, atClusterTime, deploymentId, backupIdentity?, signedIncrements, clusterMember }
+ * { snapshotCatalog: 1 }              →  { uuids: { name: UUID }, atClusterTime, deploymentId, backupIdentity?, signedIncrements, clusterMember, detached }
  * { snapshotCatalog: 1, collection }  →  { collection?: { ns, uuid, options, indexes, searchIndexes } }
+ * { snapshotCatalog: 1, uuid }        →  { inOtherDatabase }
  * </pre>
  */
 @NullMarked
@@ -61,6 +63,13 @@ public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalo
                 snapshot.find(request.collection().get()).ifPresent(entry -> reply.put("collection", describe(entry)));
                 return reply.build();
             }
+            if (request.uuid().isPresent()) {
+                return reply.put(
+                                SnapshotCatalogRequest.IN_OTHER_DATABASE,
+                                isInOtherDatabase(
+                                        snapshot.catalog(), request.uuid().get(), request.database()))
+                        .build();
+            }
             reading.currentCatalog()
                     .find(Catalog.SET_CONFIG)
                     .ifPresent(entry -> reply.put(BACKUP_IDENTITY, entry.uuidValue()));
@@ -77,6 +86,10 @@ public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalo
                                     .orElse(""))
                     .put("signedIncrements", TimeEncoding.ofFormat(format.getAsInt()) == TimeEncoding.SIGNED)
                     .put("clusterMember", !guard.equals(PlacementGuard.OPEN))
+                    .put(
+                            "detached",
+                            replicaSet.standalone().isMaintenance()
+                                    && replicaSet.group().leadership().isEmpty())
                     .build();
         }
     }
@@ -88,6 +101,13 @@ public final class SnapshotCatalogCommand extends DeclaredCommand<SnapshotCatalo
                 .filter(entry -> SnapshotCatalogRequest.isListed(entry.namespace()))
                 .forEach(entry -> uuids.put(entry.namespace().collection(), entry.uuidValue()));
         return uuids;
+    }
+
+    /** Whether the collection with a UUID exists, but not in this database. */
+    public static boolean isInOtherDatabase(Catalog catalog, UUID uuid, String database) {
+        return catalog.find(uuid)
+                .filter(entry -> !entry.namespace().database().equals(database))
+                .isPresent();
     }
 
     public static RawDocument describe(CollectionEntry entry) {
