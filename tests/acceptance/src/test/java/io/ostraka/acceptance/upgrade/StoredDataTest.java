@@ -210,7 +210,18 @@ class StoredDataTest {
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             MongoDatabase old = client.getDatabase("old");
             Format8Data.verify(old);
-            old.getCollection("later").withWriteConcern(WriteConcern.W3).insertOne(new Document());
+            new Admin(client).run("{shardCollection: 'old.later', key: {k: 1}}");
+            MongoCollection<Document> later = old.getCollection("later");
+            later.withWriteConcern(WriteConcern.W3).insertOne(new Document("k", 1));
+            later.createSearchIndex(Document.parse("{mappings: {dynamic: true}}"));
+            Awaiting.await(() -> later.listSearchIndexes().first().getBoolean("queryable"));
+            assertThat(later.aggregate(List.of(
+                                    Document.parse("{$search: {exists: {path: 'k'}, sort: {k: 1}}}"),
+                                    Document.parse("{$project: {token: {$meta: 'searchSequenceToken'}}}")))
+                            .first()
+                            .getString("token"))
+                    .as("release 0.5.0 accepts only the sort value and the _id")
+                    .matches("(\\p{XDigit}+-){2}");
         }
         assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=8");
     }
