@@ -81,6 +81,26 @@ class CollectionUndoTest {
     }
 
     @Test
+    void documentsReturnAlthoughDuplicatesOfAUniqueShardKeyStay() {
+        db.admin("{shardCollection: 'DB.c', key: {tenant: 1}, unique: true}");
+        db.insert("c", "{_id: 1, tenant: 1}");
+        Map<String, Object> before = db.describe();
+        BsonTimestamp time = db.now();
+        db.run("{drop: 'c'}");
+        db.insert("c", "{_id: 2, tenant: 2}, {_id: 3, tenant: 2}");
+        undo(time, "rewind").succeeds();
+        assertThat(db.describe()).isEqualTo(before);
+
+        time = db.now();
+        db.run("{drop: 'c'}");
+        BsonTimestamp dropped = db.now();
+        db.insert("c", "{_id: 2, tenant: 2}, {_id: 3, tenant: 2}");
+        assertThat(undo(time, "period").with("--until", dropped).exitsWith(3)).contains("is not unique", "E11000");
+        assertThat(db.contents("c")).hasSize(3);
+        assertThat(entry("c")).containsEntry("key", BsonDocument.parse("{tenant: 1}"));
+    }
+
+    @Test
     void shardsAndSettingsReturn() {
         db.admin("{enableSharding: 'DB', primaryShard: 'shard2'}");
         db.admin("{shardCollection: 'DB.c', key: {tenant: 1}, layout: 'insertion'}");

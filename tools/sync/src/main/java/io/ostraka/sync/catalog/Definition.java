@@ -59,6 +59,15 @@ public record Definition(String namespace, BsonDocument options, List<BsonDocume
                 namespace, options, indexes, new Placement(Bsons.without(placement.fields(), List.of("colocateWith"))));
     }
 
+    public Definition withoutUniqueness() {
+        List<String> unique = List.of("unique");
+        return new Definition(
+                namespace,
+                options,
+                indexes.stream().map(index -> Bsons.without(index, unique)).toList(),
+                new Placement(Bsons.without(placement.fields(), unique)));
+    }
+
     /** Maps its namespace and the one that it is colocated with. */
     public Definition renamed(UnaryOperator<String> rename) {
         Placement moved = placement.parent().isEmpty()

@@ -5,6 +5,7 @@ import static io.ostraka.sync.client.Bsons.flag;
 import static io.ostraka.sync.client.Bsons.text;
 
 import com.mongodb.MongoException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.sync.catalog.Catalog;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Placement;
@@ -21,12 +22,19 @@ import io.ostraka.undo.source.UndoException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Creates a collection as it was, with its placement and its indexes. Idempotent. */
 @NullMarked
 record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output) {
+    /** A repeated attempt conflicts with the index that the first one has created instead. */
+    private static final Set<Integer> UNIQUE_INDEX_FAILURES = Set.of(
+            Failures.DUPLICATE_KEY,
+            ErrorCode.INDEX_OPTIONS_CONFLICT.number(),
+            ErrorCode.INDEX_KEY_SPECS_CONFLICT.number());
+
     private Endpoint endpoint() {
         return deployment.endpoint();
     }
@@ -46,7 +54,7 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
         });
         if (plan.schema().creates()) {
             placement.createDatabase();
-            writer().createAndShard(definition);
+            createAndShard(definition);
         }
         placement.moveCollection();
         placement.configureBalancing();
@@ -59,6 +67,20 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
         if (definition.placement().parent().isEmpty()) {
             placement.moveRanges();
             peers.forEach(this::attach);
+        }
+    }
+
+    /** Documents that were written since can stay, and prevent a unique index on the shard key. */
+    private void createAndShard(Definition definition) {
+        try {
+            writer().createAndShard(definition);
+        } catch (MongoException e) {
+            if (!UNIQUE_INDEX_FAILURES.contains(e.getCode())) {
+                throw e;
+            }
+            writer().createAndShard(definition.withoutUniqueness());
+            output.warn("The index on the shard key of " + plan.namespace()
+                    + " is not unique. Remove any duplicates, and convert it with collMod. " + Failures.describe(e));
         }
     }
 
