@@ -57,7 +57,13 @@ public final class HistorySource implements Source {
     }
 
     private BsonTimestamp timeBefore(BsonDocument operation, BsonTimestamp during) {
-        Predicate<BsonTimestamp> isRunning = time -> running(time).contains(operation);
+        Predicate<BsonTimestamp> isRunning = time -> {
+            try {
+                return running(time).contains(operation);
+            } catch (UnavailableException e) {
+                return false; // A step can pass the start of the history, although the operation began after it.
+            }
+        };
         BsonTimestamp earlier = during;
         for (long step = FIRST_STEP; isRunning.test(earlier); step *= 2) {
             earlier = new BsonTimestamp(during.getValue() - step);
