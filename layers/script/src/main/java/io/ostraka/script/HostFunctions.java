@@ -12,13 +12,11 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
-import java.util.Map;
-import org.bson.BsonArray;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 import org.jspecify.annotations.NullMarked;
 
-/** The parts of the global functions that Java computes. Each maps a string to a string, and none has an effect. */
+/** The parts of the global functions that Java computes. Each returns a string, and none has an effect. */
 @NullMarked
 final class HostFunctions {
     private static final int MAX_DECIMAL_LENGTH = 10_000;
@@ -31,28 +29,24 @@ final class HostFunctions {
         this.version = version;
     }
 
-    String call(String name, String argument, Map<Integer, RawDocument> originals) {
+    String call(String name, long[] arguments, ResultReader reader) {
         return switch (name) {
             case "random" -> Double.toString(ids.fraction());
             case "objectId" -> ids.objectId().toHexString();
             case "uuid" -> ids.uuid().toString();
             case "version" -> version;
-            case "md5" -> md5(argument);
-            case "toHex" -> HexFormat.of().formatHex(Base64.getDecoder().decode(argument));
-            case "toBase64" -> Base64.getEncoder().encodeToString(HexFormat.of().parseHex(argument));
-            case "decimal" -> decimal(argument);
+            case "md5" -> md5(reader.readText(arguments[0]));
+            case "toHex" -> HexFormat.of().formatHex(Base64.getDecoder().decode(reader.readText(arguments[0])));
+            case "toBase64" ->
+                Base64.getEncoder().encodeToString(HexFormat.of().parseHex(reader.readText(arguments[0])));
+            case "decimal" -> decimal(reader.readText(arguments[0]));
             case "size" ->
-                Integer.toString(
-                        RawDocument.of(ResultReader.read(argument, originals).asDocument())
-                                .size());
-            case "compare" -> {
-                BsonArray pair = ResultReader.read(argument, originals).asArray();
-                yield Integer.toString(Integer.signum(ValueOrder.ORDER.compare(pair.get(0), pair.get(1))));
-            }
-            case "equal" -> {
-                BsonArray pair = ResultReader.read(argument, originals).asArray();
-                yield Boolean.toString(encoded(pair.get(0)).equals(encoded(pair.get(1))));
-            }
+                Integer.toString(encoded(reader.read(arguments[0], 0)).size());
+            case "compare" ->
+                Integer.toString(Integer.signum(
+                        ValueOrder.ORDER.compare(reader.read(arguments[0], 1), reader.read(arguments[1], 1))));
+            case "equal" ->
+                Boolean.toString(encoded(reader.read(arguments[0], 1)).equals(encoded(reader.read(arguments[1], 1))));
             default -> throw new IllegalArgumentException("Unknown host function " + name);
         };
     }

@@ -2,7 +2,6 @@ package io.ostraka.script;
 
 import static java.nio.charset.StandardCharsets.UTF_8;
 
-import io.ostraka.core.memory.MemoryAccount;
 import io.roastedroot.quickjs4j.core.Engine_ModuleExports;
 import io.roastedroot.quickjs4j.core.JavyPluginModule;
 import org.jspecify.annotations.NullMarked;
@@ -13,12 +12,12 @@ import run.endive.runtime.Memory;
 import run.endive.wasm.WasmModule;
 import run.endive.wasm.types.FunctionImport;
 
-/** One WebAssembly instance of QuickJS. It is unusable after any exception. Not thread-safe. */
+/** One WebAssembly instance of QuickJS. It is unusable after its host has thrown. Not thread-safe. */
 @NullMarked
 final class Interpreter {
     /** Everything that the interpreter can reach. Any method may throw to end it. */
     interface Host {
-        /** Called about every 100 microseconds. */
+        /** Called after every few thousand reads of memory. */
         void check();
 
         /** Called with the new size before the memory grows. */
@@ -26,18 +25,12 @@ final class Interpreter {
 
         long wallMillis();
 
-        /** Answers {@code host(name, argument)} of {@code types.js}. The interpreter cannot take an empty answer. */
-        String call(String name, String argument);
+        /** Answers {@code host(name, ...arguments)} of {@code types.js}. The caller owns the result. */
+        long call(long name, long[] arguments);
     }
-
-    private static final String HOST_CALL = "invoke";
 
     private final Host host;
     private final Instance instance;
-    private final Engine_ModuleExports exports;
-
-    /** The address and length of the host's latest answer. The interpreter frees the answer, but not this pair. */
-    private int answerSlot;
 
     Interpreter(int pages, Host host) {
         this.host = host;
@@ -46,14 +39,22 @@ final class Interpreter {
         module.importSection().stream()
                 .map(FunctionImport.class::cast)
                 .forEach(each -> imports.addFunction(new HostFunction(
-                        each.module(), each.name(), module.typeSection().getType(each.typeIndex()), (_, arguments) ->
-                                new long[] {callImport(each.name(), arguments)})));
+                        each.module(),
+                        each.name(),
+                        module.typeSection().getType(each.typeIndex()),
+                        (caller, arguments) ->
+                                new long[] {SystemCalls.call(each.name(), arguments, caller.memory(), host::wallMillis)
+                                })));
         instance = Instance.builder(module)
                 .withMemoryFactory(limits -> new MeteredMemory(Math.max(pages, limits.initialPages()), host))
                 .withMachineFactory(JavyPluginModule::create)
                 .withImportValues(imports.build())
                 .build();
-        exports = new Engine_ModuleExports(instance);
+        // The build's own function returns 0, with which QuickJS would start its cycle collector far too late.
+        FunctionOverride.install(
+                instance,
+                PinnedBuild.USABLE_SIZE_SLOT,
+                arguments -> PinnedBuild.usableSize(instance, (int) arguments[0]));
     }
 
     Instance instance() {
@@ -62,37 +63,32 @@ final class Interpreter {
 
     /** Starts QuickJS and evaluates a module. */
     void start(String source) {
+        PinnedBuild.check(instance);
+        Engine_ModuleExports exports = new Engine_ModuleExports(instance);
         exports.initializeRuntime();
         byte[] bytes = source.getBytes(UTF_8);
-        int address = copyIn(bytes);
+        int address = exports.cabiRealloc(0, 0, 1, bytes.length);
+        instance.memory().write(address, bytes);
         int compiled = exports.compileSrc(address, bytes.length);
         exports.abiFree(address, bytes.length, 1);
         exports.eval(instance.memory().readInt(compiled), instance.memory().readInt(compiled + Integer.BYTES), 0, 0);
     }
 
-    private long callImport(String name, long[] arguments) {
-        Memory memory = instance.memory();
-        if (!name.equals(HOST_CALL)) {
-            return SystemCalls.call(name, arguments, memory, host::wallMillis);
-        }
-        StackHeadroom.require();
-        // The argument and what the host derives from it are copies outside the interpreter's memory.
-        MemoryAccount.current().holdDocument((int) arguments[5]);
-        byte[] answer = host.call(
-                        memory.readString((int) arguments[2], (int) arguments[3]),
-                        memory.readString((int) arguments[4], (int) arguments[5]))
-                .getBytes(UTF_8);
-        if (answerSlot == 0) {
-            answerSlot = exports.cabiRealloc(0, 0, Integer.BYTES, 2 * Integer.BYTES);
-        }
-        memory.writeI32(answerSlot, copyIn(answer));
-        memory.writeI32(answerSlot + Integer.BYTES, answer.length);
-        return answerSlot;
+    /** Connects an interpreter whose memory has the evaluated module to its host. */
+    QuickJs connect(RuntimeExports exports) {
+        FunctionOverride.install(instance, exports.hostSlot(), this::callHost);
+        return new QuickJs(instance, exports);
     }
 
-    private int copyIn(byte[] bytes) {
-        int address = exports.cabiRealloc(0, 0, 1, bytes.length);
-        instance.memory().write(address, bytes);
-        return address;
+    /** Takes the parameters of a built-in function: the context, {@code this}, and the count and address of the arguments. */
+    private long callHost(long[] parameters) {
+        StackHeadroom.require();
+        Memory memory = instance.memory();
+        int address = (int) parameters[3];
+        long[] arguments = new long[(int) parameters[2] - 1];
+        for (int i = 0; i < arguments.length; i++) {
+            arguments[i] = memory.readLong(address + (1 + i) * Long.BYTES);
+        }
+        return host.call(memory.readLong(address), arguments);
     }
 }

@@ -16,23 +16,27 @@ import run.endive.runtime.Memory;
 /** The memory of an interpreter that has loaded the global functions and run no script. Each sandbox starts from a copy. Immutable. */
 @NullMarked
 final class InterpreterImage {
+    /** About three times what the global functions take, so that a small script never collects. */
+    private static final int FIRST_COLLECTION_BYTES = 1 << 20;
+
     private static volatile @Nullable InterpreterImage loaded;
 
     private final int pages;
     private final int heapAddress;
     private final byte[] heap;
-    private final EntryPoint entryPoint;
+    private final RuntimeExports exports;
 
     private InterpreterImage() {
         Interpreter interpreter = new Interpreter(0, new StartupHost());
         interpreter.start(Stream.of("types.js", "helpers.js", "runtime.js")
                 .map(InterpreterImage::resource)
                 .collect(Collectors.joining("\n")));
+        exports = new RuntimeExports(interpreter.instance());
+        interpreter.connect(exports).collectCyclesFrom(FIRST_COLLECTION_BYTES);
         Memory memory = interpreter.instance().memory();
         pages = memory.pages();
-        heapAddress = EntryPoint.stackBytes(interpreter.instance());
+        heapAddress = PinnedBuild.stackBytes(interpreter.instance());
         heap = memory.readBytes(heapAddress, pages * Memory.PAGE_SIZE - heapAddress);
-        entryPoint = EntryPoint.find(interpreter.instance());
     }
 
     /** The first call loads the interpreter on another thread, which finishes even if the request is cancelled. */
@@ -50,14 +54,10 @@ final class InterpreterImage {
         return image;
     }
 
-    Interpreter newInterpreter(Interpreter.Host host) {
+    QuickJs newInterpreter(Interpreter.Host host) {
         Interpreter interpreter = new Interpreter(pages, host);
         interpreter.instance().memory().write(heapAddress, heap);
-        return interpreter;
-    }
-
-    EntryPoint entryPoint() {
-        return entryPoint;
+        return interpreter.connect(exports);
     }
 
     private static String resource(String name) {
@@ -81,8 +81,8 @@ final class InterpreterImage {
         }
 
         @Override
-        public String call(String name, String argument) {
-            throw new IllegalStateException("The global functions called " + name + " while they were loading");
+        public long call(long name, long[] arguments) {
+            throw new IllegalStateException("The global functions called the host while they were loading");
         }
     }
 }

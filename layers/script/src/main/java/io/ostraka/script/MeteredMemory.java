@@ -16,7 +16,8 @@ import run.endive.wasm.types.MemoryLimits;
 final class MeteredMemory implements Memory {
     static final int MAX_BYTES = 128 << 20;
 
-    private static final int READS_PER_CHECK = 4_096;
+    /** A check costs as much as several hundred reads, because of {@link StackHeadroom}. */
+    private static final int READS_PER_CHECK = 8_192;
 
     /** Copying or filling 64 bytes counts as one read. */
     private static final int BULK_SHIFT = 6;

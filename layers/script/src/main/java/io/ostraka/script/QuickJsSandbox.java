@@ -1,6 +1,5 @@
 package io.ostraka.script;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.script.Sandbox;
@@ -46,30 +45,17 @@ public final class QuickJsSandbox implements Sandbox {
 
     @Override
     public BsonArray map(Script script, RawDocument document) {
-        Realm realm = realm(script);
-        Realm.Function function = realm.compile(script);
-        BsonValue pairs = realm.evaluate(
-                new ArgumentWriter(Realm.Call.MAP, function.number()).add(document, function.readsField()));
-        return pairs.isArray() ? pairs.asArray() : new BsonArray();
+        return realm(script).map(script, document);
     }
 
     @Override
     public BsonValue call(Script script, List<BsonValue> arguments) {
-        return evaluate(Realm.Call.CALL, script, arguments);
+        return realm(script).call(script, arguments);
     }
 
     @Override
     public BsonValue fold(Script script, BsonValue state, List<BsonValue> argumentArrays) {
-        return evaluate(Realm.Call.FOLD, script, List.of(state, new BsonArray(argumentArrays)));
-    }
-
-    private BsonValue evaluate(Realm.Call kind, Script script, List<BsonValue> arguments) {
-        Realm realm = realm(script);
-        ArgumentWriter call = new ArgumentWriter(kind, realm.compile(script).number());
-        arguments.forEach(call::add);
-        BsonValue result = realm.evaluate(call);
-        ResultReader.checkSize(RawCursor.of(result).valueSize());
-        return result;
+        return realm(script).fold(script, state, argumentArrays);
     }
 
     private Realm realm(Script script) {

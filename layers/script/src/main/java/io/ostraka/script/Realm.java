@@ -1,16 +1,20 @@
 package io.ostraka.script;
 
 import static io.ostraka.core.error.ErrorCode.JS_INTERPRETER_FAILURE;
+import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.script.Script;
+import io.ostraka.script.RuntimeExports.Export;
 import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
-import org.bson.BsonString;
+import org.bson.BsonArray;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -18,111 +22,83 @@ import org.jspecify.annotations.Nullable;
 /** One set of global variables, with the functions that share it. It starts afresh after a script was stopped. Not thread-safe. */
 @NullMarked
 final class Realm implements Interpreter.Host {
-    /** The operations of {@code runtime.js}. */
-    enum Call {
-        COMPILE,
-        TEST,
-        MAP,
-        CALL,
-        FOLD
-    }
+    record Compiled(long function, Predicate<String> readsField) {}
 
-    /** A compiled script. */
-    record Function(int number, Predicate<String> readsField) {}
-
-    // The outcomes of dispatch in runtime.js.
-    private static final int TRUE = 1;
-    private static final int FAILED = 2;
+    /** Limits an error message, and the name of a host function. */
+    private static final int MAX_TEXT_LENGTH = 4_096;
 
     /** The codes of the global functions. A script must not forge others, which could make a router or driver retry. */
     private static final Set<String> ERROR_CODES =
-            Set.of("2", "8", "10232", "10261", "10270", "10430", "10448", "17279", "31220", "31292");
+            Set.of("2", "8", "10232", "10261", "10270", "10430", "10448", "17279", "31220");
 
     private final ScriptLimits limits;
     private final HostFunctions hostFunctions;
-    private final Map<Script, Function> functions = new HashMap<>();
-    private @Nullable Interpreter interpreter;
+    private final Map<Script, Compiled> scripts = new HashMap<>();
+    private @Nullable QuickJs interpreter;
+    private @Nullable ScriptCall running;
     private long reservedBytes;
-    private int lastTested = -1;
-
-    // The running call.
-    private String request = "";
-    private Map<Integer, RawDocument> originals = Map.of();
-    private String reply = "";
 
     Realm(ScriptLimits limits, HostFunctions hostFunctions) {
         this.limits = limits;
         this.hostFunctions = hostFunctions;
     }
 
-    Function compile(Script script) {
-        Function function = functions.get(script);
-        if (function == null) {
-            function = new Function(
-                    functions.size(),
+    Compiled compile(Script script) {
+        Compiled compiled = scripts.get(script);
+        if (compiled == null) {
+            compiled = new Compiled(
+                    run(false, call -> call.compile(script)),
                     FieldsUsed.of(script.source())
                             .<Predicate<String>>map(fields -> fields::contains)
                             .orElse(_ -> true));
-            ArgumentWriter call = new ArgumentWriter(Call.COMPILE, function.number)
-                    .add(new BsonString(script.source()))
-                    .add(script.scope(), _ -> true);
-            var _ = run(call.finish(), Map.of());
-            functions.put(script, function);
+            scripts.put(script, compiled);
         }
-        return function;
+        return compiled;
     }
 
-    /** Runs a call that returns a value. */
-    BsonValue evaluate(ArgumentWriter call) {
-        var _ = run(call.finish(), call.originals());
-        try {
-            return ResultReader.read(takeReply(), call.originals());
-        } catch (IllegalArgumentException | IndexOutOfBoundsException _) {
-            throw JS_INTERPRETER_FAILURE.because("A script returned a value that is not valid BSON");
-        }
-    }
-
-    /** Tests a document. Most of the time goes to the interpreter's main loop, which a repeated test largely avoids. */
     boolean test(Script script, RawDocument document) {
-        Function function = compile(script);
-        ArgumentWriter call = new ArgumentWriter(Call.TEST, function.number).add(document, function.readsField);
-        boolean repeats = function.number == lastTested && call.isPlain();
-        lastTested = function.number;
-        return run(repeats ? call.onlyArgument() : call.finish(), Map.of());
+        Compiled compiled = compile(script);
+        return run(false, call -> call.test(compiled.function, document, compiled.readsField));
     }
 
-    private boolean run(String json, Map<Integer, RawDocument> documents) {
-        request = json;
-        originals = documents;
-        int outcome = dispatch();
-        originals = Map.of();
-        if (outcome != FAILED) {
-            return outcome == TRUE;
-        }
-        String[] error = takeReply().split(";", 2);
-        throw ErrorCode.location(
-                ERROR_CODES.contains(error[0]) ? Integer.parseInt(error[0]) : JS_INTERPRETER_FAILURE.number(),
-                "%s",
-                error[error.length - 1]);
+    BsonArray map(Script script, RawDocument document) {
+        Compiled compiled = compile(script);
+        return run(true, call -> call.map(compiled.function, document, compiled.readsField));
     }
 
-    private String takeReply() {
-        String taken = reply;
-        reply = "";
-        return taken;
+    BsonValue call(Script script, List<BsonValue> arguments) {
+        Compiled compiled = compile(script);
+        return run(true, call -> call.call(compiled.function, arguments));
     }
 
-    private int dispatch() {
+    BsonValue fold(Script script, BsonValue state, List<BsonValue> argumentArrays) {
+        Compiled compiled = compile(script);
+        return run(true, call -> call.fold(compiled.function, state, argumentArrays));
+    }
+
+    private <T> T run(boolean keepsOriginals, Function<ScriptCall, T> work) {
         InterpreterImage image = InterpreterImage.get();
-        boolean returned = false;
+        boolean usable = false;
         try {
             limits.startCall();
             if (interpreter == null) {
                 interpreter = image.newInterpreter(this);
             }
-            int outcome = image.entryPoint().call(interpreter.instance());
-            returned = true;
-            return outcome;
+            QuickJs js = interpreter;
+            ArgumentWriter writer = new ArgumentWriter(js, keepsOriginals);
+            running = new ScriptCall(js, writer);
+            T result;
+            try {
+                result = work.apply(running);
+            } catch (ScriptThrew _) {
+                CommandException error = takeError(js);
+                releaseValues(js, writer);
+                usable = true;
+                throw error;
+            }
+            releaseValues(js, writer);
+            usable = true;
+            return result;
         } catch (CommandException e) {
             throw e;
         } catch (RuntimeException | StackOverflowError e) {
@@ -131,10 +107,25 @@ final class Realm implements Interpreter.Host {
                     ? JS_INTERPRETER_FAILURE.because("InternalError: too much recursion")
                     : JS_INTERPRETER_FAILURE.because("The JavaScript interpreter failed: %s", e.getMessage());
         } finally {
-            if (!returned) {
+            running = null;
+            if (!usable) {
                 discard();
             }
         }
+    }
+
+    private static void releaseValues(QuickJs js, ArgumentWriter writer) {
+        js.release(0);
+        writer.releaseOriginals();
+    }
+
+    private static CommandException takeError(QuickJs js) {
+        String[] error = js.text(js.call(Export.DESCRIBE, js.takeThrown()), MAX_TEXT_LENGTH)
+                .split(";", 2);
+        return ErrorCode.location(
+                ERROR_CODES.contains(error[0]) ? Integer.parseInt(error[0]) : JS_INTERPRETER_FAILURE.number(),
+                "%s",
+                error[error.length - 1]);
     }
 
     /** The interpreter overflows either the thread's stack, or its own and then leaves its memory. */
@@ -146,8 +137,7 @@ final class Realm implements Interpreter.Host {
 
     void discard() {
         interpreter = null;
-        functions.clear();
-        lastTested = -1;
+        scripts.clear();
         reserve(0);
     }
 
@@ -168,17 +158,29 @@ final class Realm implements Interpreter.Host {
     }
 
     @Override
-    public String call(String name, String argument) {
-        String answer = "ok";
-        switch (name) {
-            case "request" -> {
-                answer = request;
-                request = "";
-            }
-            case "reply" -> reply = argument;
-            case "sleep" -> limits.sleep(Double.parseDouble(argument));
-            default -> answer = hostFunctions.call(name, argument, originals);
+    public long call(long name, long[] arguments) {
+        QuickJs js = requireNonNull(interpreter);
+        int mark = js.mark();
+        long answer;
+        try {
+            answer = answer(js, js.text(name, MAX_TEXT_LENGTH), arguments);
+            js.retain(answer);
+        } catch (ScriptThrew _) {
+            answer = JsValues.EXCEPTION;
         }
+        js.release(mark);
         return answer;
+    }
+
+    private long answer(QuickJs js, String name, long[] arguments) {
+        ScriptCall call = requireNonNull(running);
+        switch (name) {
+            case "emit" -> call.emit(arguments);
+            case "sleep" -> limits.sleep(JsValues.number(arguments[0]));
+            default -> {
+                return js.newString(hostFunctions.call(name, arguments, call.newReader()));
+            }
+        }
+        return JsValues.UNDEFINED;
     }
 }

@@ -1,112 +1,131 @@
 package io.ostraka.script;
 
 import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
-import static io.ostraka.core.error.ErrorCode.location;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.MemoryAccount;
-import io.ostraka.core.time.Cancellation;
-import java.util.Base64;
-import java.util.Map;
+import io.ostraka.script.RuntimeExports.Export;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
-import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
-import org.bson.BsonInt32;
-import org.bson.BsonInt64;
-import org.bson.BsonJavaScript;
-import org.bson.BsonMaxKey;
-import org.bson.BsonMinKey;
 import org.bson.BsonNull;
-import org.bson.BsonObjectId;
-import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
-import org.bson.types.Decimal128;
-import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Reads a value that {@code runtime.js} has encoded. Each value starts with a letter for its type. A number ends with a semicolon,
- * and a string follows its length. A script can tamper with the encoder, so any text must be safe to read.
+ * Converts JavaScript values to BSON. Getters and proxies run meanwhile. A small value that refers to the same parts many times can
+ * expand without bound, so everything that one reader returns is charged and limited together.
  */
 @NullMarked
 final class ResultReader {
     /** The size of the largest document, with the room that MongoDB adds to it. */
-    static final int MAX_BYTES = (16 << 20) + (16 << 10);
+    private static final int MAX_RESULT_BYTES = (16 << 20) + (16 << 10);
 
-    private static final int MAX_DEPTH = 150;
-    private static final int VALUES_PER_CHARGE = 1_024;
+    /** The limit of the estimated size: a byte for each character, and {@link #BYTES_PER_VALUE}. */
+    private static final int MAX_ESTIMATED_BYTES = 32 << 20;
+
+    private static final int BYTES_PER_VALUE = 8;
     private static final int HEAP_BYTES_PER_VALUE = 100;
+    private static final int BYTES_PER_CHARGE = 8 << 10;
+    private static final int MAX_DEPTH = 150;
+    private static final int TOO_DEEP = 17279;
 
-    private final String text;
-    private final Map<Integer, RawDocument> originals;
-    private int at;
+    /** This many levels take a small part of {@link StackHeadroom}. */
+    private static final int LEVELS_PER_STACK_CHECK = 8;
+
+    private final QuickJs js;
+    private final ArgumentWriter arguments;
+    private final Supplier<CommandException> tooLarge;
     private long values;
+    private long bytes;
+    private long chargedBytes;
 
-    private ResultReader(String text, Map<Integer, RawDocument> originals) {
-        this.text = text;
-        this.originals = originals;
+    ResultReader(QuickJs js, ArgumentWriter arguments) {
+        this(
+                js,
+                arguments,
+                () -> BSON_OBJECT_TOO_LARGE.because(
+                        "A script returned a value that exceeds the limit of %d bytes", MAX_RESULT_BYTES));
     }
 
-    /** Reads one value. As in MongoDB, a top-level {@code undefined} is null and a new object starts with its {@code _id}. */
-    static BsonValue read(String text, Map<Integer, RawDocument> originals) {
-        BsonValue value = new ResultReader(text, originals).value(0);
-        return value instanceof BsonUndefined ? BsonNull.VALUE : value;
+    ResultReader(QuickJs js, ArgumentWriter arguments, Supplier<CommandException> tooLarge) {
+        this.js = js;
+        this.arguments = arguments;
+        this.tooLarge = tooLarge;
     }
 
-    static void checkSize(long bytes) {
-        if (bytes > MAX_BYTES) {
+    /** Reads a function's result. As in MongoDB, {@code undefined} is null. */
+    BsonValue readResult(long value) {
+        BsonValue result = value == JsValues.UNDEFINED ? BsonNull.VALUE : read(value, 0);
+        int size = RawCursor.of(result).valueSize();
+        if (size > MAX_RESULT_BYTES) {
             throw BSON_OBJECT_TOO_LARGE.because(
-                    "A script returned %d bytes, but the limit is %d bytes", bytes, MAX_BYTES);
+                    "A script returned %d bytes, but the limit is %d bytes", size, MAX_RESULT_BYTES);
         }
+        return result;
     }
 
-    private BsonValue value(int depth) {
-        if (depth > MAX_DEPTH) {
-            throw location(17279, "A script returned a value that is nested more than %d levels deep", MAX_DEPTH);
-        }
-        if (++values % VALUES_PER_CHARGE == 0) {
-            Cancellation.check();
-            MemoryAccount.current().holdDecoded(values * HEAP_BYTES_PER_VALUE);
-        }
-        char type = text.charAt(at++);
-        return switch (type) {
-            case 'd' -> new BsonDouble(Double.parseDouble(token()));
-            case 's' -> new BsonString(string());
-            case 't', 'f' -> BsonBoolean.valueOf(type == 't');
-            case 'n' -> BsonNull.VALUE;
-            case 'u' -> new BsonUndefined();
-            case '{' -> document(depth);
-            case '[' -> array(depth);
-            case 'i' -> new BsonInt32(Integer.parseInt(token()));
-            case 'l' -> new BsonInt64(Long.parseLong(token()));
-            case 'm' -> new BsonDecimal128(Decimal128.parse(token()));
-            case 'D' -> new BsonDateTime(Long.parseLong(token()));
-            case 'o' -> new BsonObjectId(new ObjectId(token()));
-            case 'T' -> new BsonTimestamp(Integer.parseUnsignedInt(token()), Integer.parseUnsignedInt(token()));
-            case 'b' ->
-                new BsonBinary(
-                        (byte) Integer.parseInt(token()), Base64.getDecoder().decode(token()));
-            case 'r' -> new BsonRegularExpression(name(), name());
-            case 'c' -> new BsonJavaScript(string());
-            case '<' -> new BsonMinKey();
-            case '>' -> new BsonMaxKey();
-            default -> throw new IllegalArgumentException("Unknown type " + type);
+    /** Reads a value that lies {@code depth} levels inside a result. As in MongoDB, a new object at level 0 starts with its {@code _id}. */
+    BsonValue read(long value, int depth) {
+        values++;
+        count(BYTES_PER_VALUE);
+        return switch (JsValues.type(value)) {
+            case NUMBER -> new BsonDouble(JsValues.number(value));
+            case STRING -> new BsonString(readText(value));
+            case BOOLEAN -> BsonBoolean.valueOf(JsValues.isTrue(value));
+            case NULL -> BsonNull.VALUE;
+            case UNDEFINED -> new BsonUndefined();
+            case OBJECT -> object(value, depth);
+            case OTHER -> special(value, depth);
         };
     }
 
-    private BsonDocument document(int depth) {
-        RawDocument original = originals.get(Integer.parseInt(token()));
-        BsonDocument fields = new BsonDocument();
-        while (!consume('}')) {
-            fields.put(name(), value(depth + 1));
+    /** Reads any value as a string. */
+    String readText(long value) {
+        long string = js.toFlatString(value);
+        int length = js.length(string);
+        count(length);
+        return js.text(string, length);
+    }
+
+    private BsonValue object(long object, int depth) {
+        return switch (js.classId(object)) {
+            case PinnedBuild.CLASS_ARRAY -> array(object, depth);
+            // An invalid date is NaN, which becomes 0.
+            case PinnedBuild.CLASS_DATE -> new BsonDateTime((long) js.dateMillis(object));
+            case PinnedBuild.CLASS_OBJECT ->
+                js.has(object, js.exported(Export.ENCODE_SYMBOL)) ? special(object, depth) : document(object, depth);
+            default -> special(object, depth);
+        };
+    }
+
+    private BsonValue special(long value, int depth) {
+        long encoded = js.call(Export.ENCODE_SPECIAL, value);
+        if (JsValues.type(encoded) != JsValues.Type.BOOLEAN) {
+            return TokenReader.read(readText(encoded));
         }
+        return JsValues.isTrue(encoded) ? array(value, depth) : document(value, depth);
+    }
+
+    private BsonDocument document(long object, int depth) {
+        checkDepth(depth);
+        BsonDocument fields = new BsonDocument();
+        long keys = js.keys(object);
+        long count = length(keys);
+        int mark = js.mark();
+        for (int i = 0; i < count; i++) {
+            long key = js.get(keys, JsValues.of(i));
+            fields.put(TokenReader.checkName(readText(key)), read(js.get(object, key), depth + 1));
+            js.release(mark);
+        }
+        RawDocument original = arguments.original(object);
         if (original != null) {
             BsonDocument restored = OriginalTypes.restore(fields, original);
             return depth == 0 && OriginalTypes.isUnchanged(restored, original) ? original.toBson() : restored;
@@ -119,37 +138,49 @@ final class ResultReader {
         return idFirst;
     }
 
-    private BsonArray array(int depth) {
+    /** Omits holes. */
+    private BsonArray array(long array, int depth) {
+        checkDepth(depth);
         BsonArray elements = new BsonArray();
-        while (!consume(']')) {
-            elements.add(value(depth + 1));
+        long count = length(array);
+        int mark = js.mark();
+        for (long i = 0; i < count; i++) {
+            long index = JsValues.of((double) i);
+            long element = js.get(array, index);
+            if (element != JsValues.UNDEFINED || js.has(array, index)) {
+                elements.add(read(element, depth + 1));
+            }
+            js.release(mark);
         }
         return elements;
     }
 
-    private boolean consume(char end) {
-        boolean found = text.charAt(at) == end;
-        at += found ? 1 : 0;
-        return found;
+    /** A proxy can return any value as its length. */
+    private long length(long array) {
+        long length = js.get(array, js.exported(Export.LENGTH_KEY));
+        return JsValues.type(length) == JsValues.Type.NUMBER ? (long) JsValues.number(length) : 0;
     }
 
-    private String token() {
-        String token = text.substring(at, text.indexOf(';', at));
-        at += token.length() + 1;
-        return token;
-    }
-
-    private String string() {
-        int length = Integer.parseInt(token());
-        at += length;
-        return text.substring(at - length, at);
-    }
-
-    private String name() {
-        String name = string();
-        if (name.indexOf(0) >= 0) {
-            throw location(16985, "A script returned a field name or pattern with a null character");
+    private void checkDepth(int depth) {
+        if (depth >= MAX_DEPTH) {
+            throw js.error(
+                    TOO_DEEP,
+                    "A script returned a value that is nested more than " + MAX_DEPTH + " levels deep, or has a cycle");
         }
-        return name;
+        if ((depth + 1) % LEVELS_PER_STACK_CHECK == 0) {
+            StackHeadroom.require();
+        }
+    }
+
+    private void count(int more) {
+        bytes += more;
+        if (bytes > MAX_ESTIMATED_BYTES) {
+            throw tooLarge.get();
+        }
+        if (bytes - chargedBytes > BYTES_PER_CHARGE) {
+            chargedBytes = bytes;
+            MemoryAccount.current().holdDocument((int) bytes);
+            MemoryAccount.current().holdDecoded(values * HEAP_BYTES_PER_VALUE);
+        }
     }
 }

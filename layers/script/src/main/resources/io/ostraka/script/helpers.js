@@ -61,14 +61,14 @@ Object.assign(globalThis, {
   isString: value => typeof value === 'string',
   sleep(millis) {
     if (typeof millis !== 'number') throw new TypeError('sleep takes a single numeric argument');
-    host('sleep', String(millis));
+    host('sleep', millis);
   },
   hex_md5(text) {
     if (typeof text !== 'string') fail(10261, 'hex_md5 takes a single string argument');
-    return host('md5', text.toWellFormed());
+    return host('md5', text);
   },
-  bsonWoCompare: (one, other) => +host('compare', encode([one, other])),
-  bsonBinaryEqual: (one, other) => host('equal', encode([one, other])) === 'true',
+  bsonWoCompare: (one, other) => +host('compare', one, other),
+  bsonBinaryEqual: (one, other) => host('equal', one, other) === 'true',
 });
 
 // The built-in generator would start from the same state in every sandbox.
@@ -86,7 +86,7 @@ defineHidden(Array, {
 });
 
 defineHidden(Object, {
-  bsonsize: object => object === null ? 0 : +host('size', encode(object)),
+  bsonsize: object => object === null ? 0 : +host('size', object),
   keySet: Object.keys,
   extend(target, source, deep) {
     for (const [key, value] of Object.entries(source)) {

@@ -1,10 +1,8 @@
-// Runs the calls of Realm. Each JavaScript operation here is paid for every document, so the common paths are short.
+// The parts of a call that Java leaves to JavaScript. The interpreter is slow, so common values never come here.
 
 const { apply } = Reflect;
 const { isArray } = Array;
-const global = globalThis;
 const evaluate = eval;
-const functions = [];
 
 // Compiling
 
@@ -73,10 +71,21 @@ function compile(text) {
   return compiled;
 }
 
+// The scope is defined once, so that the functions of a mapReduce share its variables.
+const definedInScope = new Set();
+
+function define(source, scope) {
+  for (const name of Object.keys(scope)) {
+    if (!definedInScope.has(name)) globalThis[name] = scope[name];
+    definedInScope.add(name);
+  }
+  return compile(source);
+}
+
 // Arguments; see ArgumentWriter.
 
 // Stored code is compiled only if the script calls it.
-function reviveCode([source]) {
+function reviveCode(source) {
   let compiled;
   const code = function (...args) { return apply(compiled ??= compile(source), this, args); };
   defineHidden(code, { toString: () => source });
@@ -84,7 +93,7 @@ function reviveCode([source]) {
 }
 
 // A pattern that JavaScript cannot compile fails only if the script uses it.
-function reviveRegExp([pattern, options]) {
+function reviveRegExp(pattern, options) {
   let regExp;
   try {
     regExp = new RegExp(pattern, options.replace(/[^gimsuy]/g, ''));
@@ -96,147 +105,42 @@ function reviveRegExp([pattern, options]) {
   return regExp;
 }
 
-const CONTAINER = 3;
-
 // By BSON type.
 const revivers = {
-  1: parts => +parts[0],
-  5: parts => wrap(BinData, { type: +parts[0], base64: parts[1] }),
-  6: () => undefined,
-  7: parts => wrap(ObjectId, parts[0]),
-  9: parts => new Date(+parts[0]),
+  5: (type, base64) => wrap(BinData, { type: +type, base64 }),
   11: reviveRegExp,
-  12: parts => DBPointer(parts[0], wrap(ObjectId, parts[1])),
+  12: (ns, id) => DBPointer(ns, wrap(ObjectId, id)),
   13: reviveCode,
   15: reviveCode,
-  17: parts => Timestamp(+parts[0], +parts[1]),
-  18: parts => wrap(NumberLong, parts[0]),
-  19: parts => wrap(NumberDecimal, parts[0]),
+  17: (time, increment) => Timestamp(+time, +increment),
   127: () => MaxKey,
   255: () => MinKey,
 };
 
-// The numbered documents and arrays of the running call, and their numbers once a result needs them.
-let containers;
-let containerNumbers;
-
-function revive(args, fixUps) {
-  const found = containers = [args];
-  for (let i = 0; i < fixUps.length; i += 3) {
-    const parent = found[fixUps[i]];
-    const key = fixUps[i + 1];
-    const type = fixUps[i + 2];
-    if (type === CONTAINER) found.push(parent[key]);
-    else parent[key] = revivers[type](parent[key]);
-  }
+function revive(type, first, second) {
+  return revivers[type](first, second);
 }
 
 // Results; see ResultReader.
 
-const MAX_DEPTH = 150;
-
 function encodeString(text) {
-  return `${text.length};${text.toWellFormed()}`;
+  return `${text.length};${text}`;
 }
 
-function containerNumber(object) {
-  if (containers === undefined) return 0;
-  containerNumbers ??= new Map(containers.map((container, number) => [container, number]));
-  return containerNumbers.get(object) ?? 0;
+// Returns a token for TokenReader. For an object that has none, such as a proxy or an Error, returns whether it is an array.
+function encodeSpecial(value) {
+  const type = typeof value;
+  if (type !== 'object' && type !== 'function') fail(BAD_VALUE, `A script returned a ${type}, which has no BSON type`);
+  if (value[ENCODE]) return `${value[ENCODE]()}`;
+  if (type === 'function') return `c${encodeString(value.toString())}`;
+  return value instanceof RegExp ? `r${encodeString(value.source)}${encodeString(value.flags)}` : isArray(value);
 }
 
-function encodeObject(object, depth) {
-  if (depth >= MAX_DEPTH) fail(17279, `A script returned a value that is nested more than ${MAX_DEPTH} levels deep, or has a cycle`);
-  if (Array.isArray(object)) {
-    // Holes stay holes, which join omits.
-    return `[${object.map(element => encode(element, depth + 1)).join('')}]`;
-  }
-  if (object instanceof Date) return `D${object.getTime() || 0};`;
-  if (object instanceof RegExp) return `r${encodeString(object.source)}${encodeString(object.flags)}`;
-  const fields = Object.keys(object).map(key => encodeString(key) + encode(object[key], depth + 1));
-  return `{${containerNumber(object)};${fields.join('')}}`;
-}
+const emit = Object.defineProperties(host.bind(undefined, 'emit'), { name: { value: 'emit' }, length: { value: 2 } });
 
-function encode(value, depth = 0) {
-  switch (typeof value) {
-    case 'number': return value === 0 && 1 / value < 0 ? 'd-0;' : `d${value};`;
-    case 'string': return `s${encodeString(value)}`;
-    case 'boolean': return value ? 't' : 'f';
-    case 'object': return value === null ? 'n' : value[ENCODE] ? value[ENCODE]() : encodeObject(value, depth);
-    case 'undefined': return 'u';
-    case 'function': return value[ENCODE] ? value[ENCODE]() : `c${encodeString(value.toString())}`;
-    default: return fail(BAD_VALUE, `A script returned a ${typeof value}, which has no BSON type`);
-  }
-}
-
-// Operations
-
-const MAX_EMITTED_CHARS = 32 << 20;
-let emitted;
-let emittedChars;
-
-function emit(key, value) {
-  if (emitted === undefined) throw new ReferenceError('emit can be called only from the map function');
-  if (arguments.length !== 2) fail(31220, 'emit takes 2 args');
-  const pair = `{0;1;k${encode(key ?? null, 2)}1;v${encode(value, 2)}}`;
-  if ((emittedChars += pair.length) > MAX_EMITTED_CHARS) fail(31292, 'The values emitted for one document exceed 32 MB');
-  emitted.push(pair);
-}
-
-const NO_ARGUMENTS = [];
-
-// The function of the latest test. A request that is only a document repeats that test.
-let tested;
-
-const FALSE = 0;
-const TRUE = 1;
-const FAILED = 2;
-
-function reply(text) {
-  invokeHost('', 'reply', text);
-  return TRUE;
-}
-
-// The scope is defined once, so that the functions of a mapReduce share its variables.
-const definedInScope = new Set();
-
-// In the order of Realm.Call.
-const operations = [
-  function define(number, [source, scope]) {
-    for (const name of Object.keys(scope)) {
-      if (!definedInScope.has(name)) globalThis[name] = scope[name];
-      definedInScope.add(name);
-    }
-    functions[number] = compile(source);
-    return TRUE;
-  },
-  function test(number, args) {
-    global.fullObject = true;
-    return apply(tested = functions[number], global.obj = args[0], NO_ARGUMENTS) ? TRUE : FALSE;
-  },
-  function map(number, args) {
-    globalThis.emit = emit;
-    emitted = [];
-    emittedChars = 0;
-    try {
-      apply(functions[number], args[0], NO_ARGUMENTS);
-      return reply(`[${emitted.join('')}]`);
-    } finally {
-      emitted = undefined;
-    }
-  },
-  function call(number, args) {
-    return reply(encode(apply(functions[number], {}, args)));
-  },
-  function fold(number, [initial, argumentArrays]) {
-    let state = initial;
-    for (const args of argumentArrays) state = functions[number].call({}, state, ...args);
-    return reply(encode(state));
-  },
-];
+// Errors; see Realm.
 
 const UNKNOWN_ERROR = 8;
-const MAX_MESSAGE_LENGTH = 4096;
 
 function describe(error) {
   if (errorCodes.has(error)) return `${errorCodes.get(error)};${error.message}`;
@@ -244,22 +148,12 @@ function describe(error) {
   return `${typeof error === 'object' && error !== null ? '' : UNKNOWN_ERROR};uncaught exception: ${String(error)}`;
 }
 
-function dispatch() {
-  try {
-    const request = parseJson(invokeHost('', 'request', ''));
-    if (!isArray(request)) return apply(tested, global.obj = request, NO_ARGUMENTS) ? TRUE : FALSE;
-    containers = containerNumbers = undefined;
-    if (request[3].length !== 0) revive(request[2], request[3]);
-    return operations[request[0]](request[1], request[2]);
-  } catch (error) {
-    reply(describe(error).slice(0, MAX_MESSAGE_LENGTH).toWellFormed());
-    return FAILED;
-  }
-}
-
 for (const name of ['java_invoke', 'plugin', 'Javy', 'console', 'TextDecoder', 'TextEncoder', 'SharedArrayBuffer', 'queueMicrotask']) {
   delete globalThis[name];
 }
 
-// EntryPoint finds this array in memory.
-export const entryPoint = [0x4f535452, 0x414b4121, dispatch, Math.abs];
+// RuntimeExports finds this array in memory.
+export const exported = [
+  0x4f535452, 0x414b4121, host, globalThis, Object.prototype, ObjectId.prototype, NumberLong.prototype, NumberDecimal.prototype,
+  Date, VALUE, ENCODE, 'length', define, revive, encodeSpecial, emit, fail, describe,
+];

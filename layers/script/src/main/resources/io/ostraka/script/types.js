@@ -1,13 +1,11 @@
 // The BSON types. This file, helpers.js and runtime.js form one module, so a script sees only what is assigned to globalThis.
 
-const invokeHost = java_invoke;
-const { parse: parseJson, stringify: toJsonText } = JSON;
+const toJsonText = JSON.stringify;
 
-function host(name, argument = '') {
-  return invokeHost('', name, argument);
-}
+// Interpreter replaces the code of this built-in function, which scripts cannot reach: host(name, ...arguments) calls Realm.
+const host = queueMicrotask;
 
-// The value of a wrapper, and the method that returns its token for ResultReader.
+// The value of a wrapper, and the method that returns its token for TokenReader.
 const VALUE = Symbol('value');
 const ENCODE = Symbol('encode');
 
@@ -81,7 +79,7 @@ defineHidden(NumberLong.prototype, {
 // A double has 15 significant digits, as in MongoDB.
 function NumberDecimal(value = '0') {
   const text = typeof value === 'number' && value !== 0 ? value.toPrecision(15) : String(value?.[VALUE] ?? value);
-  return wrap(NumberDecimal, host('decimal', text.toWellFormed()));
+  return wrap(NumberDecimal, host('decimal', text));
 }
 defineType(NumberDecimal, {
   toJSON() { return { $numberDecimal: this[VALUE] }; },

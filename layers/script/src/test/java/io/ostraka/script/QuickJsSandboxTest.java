@@ -1,9 +1,12 @@
 package io.ostraka.script;
 
+import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
+import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
 import static io.ostraka.core.error.ErrorCode.JS_INTERPRETER_FAILURE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ostraka.core.bson.RawDocument;
@@ -42,6 +45,7 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** Tests the containment of scripts. The spec files in {@code script} have their results. */
@@ -83,6 +87,7 @@ class QuickJsSandboxTest {
                 "while (true) 7n ** 300000n",
                 "sleep(1e9)",
                 "({get a() { while (true) {} }})",
+                "new Array(2 ** 32 - 1)",
                 "throw Object.assign(new Error(), {toString() { while (true) {} }})",
                 "function() { while (true) {} }()"
             })
@@ -101,6 +106,67 @@ class QuickJsSandboxTest {
 
         assertThat(sandbox.call(new Script("function(d) { return [d]; }"), List.of(document)))
                 .isEqualTo(new BsonArray(List.of(document)));
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiterString = " => ", quoteCharacter = '`', textBlock = """
+                    [d.wide + d.narrow, d.wide.length, d.narrow === 'é', d[''], d.__proto__] => ['€😀é', 3.0, true, '', 1.0]
+                    [d.date.getTime(), d.long + 1, d.id.str.length, 1 / d.zero] => [-5.0, 8.0, 24.0, {$numberDouble: '-Infinity'}]
+                    ['a'.repeat(600).concat('bc').slice(1).slice(-2), ('€'.repeat(600) + 'b').slice(600)] => ['bc', 'b']
+                    ['\\ud800a\\udc00'] => ['�a�']
+                    [1, , undefined, -0, 2 ** 31, NaN] => [1.0, {$undefined: true}, -0.0, 2147483648.0, {$numberDouble: 'NaN'}]
+                    [new Proxy([1], {}), new Proxy({a: 1}, {}), new Map(), new Date(NaN)] => [[1.0], {a: 1.0}, {}, {$date: 0}]
+                    [{get a() { return Object.bsonsize({get b() { return hex_md5('').length; }}); }}] => [{a: 16.0}]
+                    """)
+    void convertsValuesInBothDirections(String expression, String expected) {
+        BsonDocument argument = BsonDocument.parse("{wide: '€😀', narrow: 'é', '': '', __proto__: 1, date: {$date: -5},"
+                + " long: {$numberLong: '7'}, id: {$oid: '0123456789abcdef01234567'}, zero: -0.0}");
+
+        assertThat(sandbox.call(new Script("function(d) { return " + expression + "; }"), List.of(argument)))
+                .isEqualTo(BsonArray.parse(expected));
+    }
+
+    @Test
+    void readsLongConcatenationsAndSubstrings() {
+        assertThat(run(sandbox, "var s = 'a'.repeat(9000) + '€'.repeat(9000); [s, s.slice(5, -5)]"))
+                .isEqualTo(new BsonArray(List.of(
+                        new BsonString("a".repeat(9_000) + "€".repeat(9_000)),
+                        new BsonString("a".repeat(8_995) + "€".repeat(8_995)))));
+    }
+
+    @Test
+    void emitCopiesItsArgumentsAtOnceAndItsErrorsCanBeCaught() {
+        Script map = new Script("var o = {n: 1}; emit(undefined, o); o.n++; emit(this, o);"
+                + " try { emit(1, {get a() { throw 'thrown'; }}); } catch (e) { emit(2, e); }");
+
+        assertThat(sandbox.map(map, RawDocument.of(BsonDocument.parse("{i: 1}"))))
+                .isEqualTo(
+                        BsonArray.parse("[{k: null, v: {n: 1.0}}, {k: {i: 1}, v: {n: 2.0}}, {k: 2.0, v: 'thrown'}]"));
+    }
+
+    @Test
+    void aSmallValueCannotExpandWithoutBound() {
+        String shared = "var a = ['x'.repeat(1 << 16)]; for (var i = 0; i < 40; i++) a = [a, a];";
+
+        assertThat(failure(sandbox, shared + " a").code()).isEqualTo(BSON_OBJECT_TOO_LARGE);
+        assertThat(account.call(() -> failure(sandbox, shared + " a")).code()).isEqualTo(EXCEEDED_MEMORY_LIMIT);
+        assertThatThrownBy(
+                        () -> sandbox.map(new Script(shared + " try { emit(1, a); } catch (e) {}"), RawDocument.EMPTY))
+                .hasMessageContaining("exceed 32 MB");
+    }
+
+    @Test
+    void referenceCyclesAreFreedAndGlobalsStay() {
+        Script cyclic = new Script("function(d) { function f(n) { return n ? f(n - 1) : d.text; } f(1);"
+                + " return globalThis.calls = (globalThis.calls ?? 0) + 1; }");
+        List<BsonValue> arguments = List.of(new BsonDocument("text", new BsonString("x".repeat(500_000))));
+
+        // The arguments total 20 MB, and the limit is 8 MB.
+        for (int call = 1; call <= 40; call++) {
+            assertThat(sandbox.call(cyclic, arguments)).isEqualTo(new BsonDouble(call));
+        }
+        assertThat(run(sandbox, "for (var i = 0; i < 40; i++) { let a = [new ArrayBuffer(500000)]; a.push(a); } i"))
+                .isEqualTo(new BsonDouble(40));
     }
 
     @Test
@@ -214,6 +280,7 @@ class QuickJsSandboxTest {
             strings = {
                 "(function f() { return f() + 1; })()",
                 "(function f() { try { f(); } catch (e) { f(); } })()",
+                "Object.bsonsize({get a() { return Object.bsonsize(this); }})",
                 "JSON.parse('['.repeat(200000))",
                 "eval('('.repeat(200000))"
             })
@@ -238,16 +305,21 @@ class QuickJsSandboxTest {
 
     @Test
     void callsDoNotLeak() {
-        Script script = new Script("this.text.length > 0");
-        RawDocument document = RawDocument.of(new BsonDocument("text", new BsonString("x".repeat(1_000))));
-        assertThat(sandbox.test(script, document)).isTrue();
-        long before = account.held(MemoryUse.SCRIPTS);
+        BsonDocument document = new BsonDocument("text", new BsonString("x".repeat(100_000)));
+        RawDocument raw = RawDocument.of(document);
+        List<BsonValue> arguments = List.of(new BsonArray(List.of(document)));
+        // One scope gives the scripts one realm.
+        RawDocument scope = RawDocument.of(BsonDocument.parse("{a: 1}"));
 
-        for (int i = 0; i < 1_000; i++) {
-            assertThat(sandbox.test(script, document)).isTrue();
+        // Each kind of call passes 10 MB, and the limit is 8 MB.
+        for (int i = 0; i < 100; i++) {
+            assertThat(sandbox.test(new Script("this.text", scope), raw)).isTrue();
+            assertThat(sandbox.map(new Script("emit(1, this)", scope), raw)).hasSize(1);
+            assertThat(sandbox.fold(new Script("function(s, d) { return [d]; }", scope), document, arguments))
+                    .isEqualTo(arguments.getFirst());
+            assertThatThrownBy(() -> sandbox.call(new Script("function(a) { return [a, 1n]; }", scope), arguments))
+                    .hasMessageContaining("no BSON type");
         }
-
-        assertThat(account.held(MemoryUse.SCRIPTS)).isEqualTo(before);
     }
 
     @Test
@@ -285,9 +357,9 @@ class QuickJsSandboxTest {
     @ValueSource(
             strings = {
                 "WeakMap.prototype.has = () => true; WeakMap.prototype.get = () => 10107; throw new Error('a')",
-                "Array.prototype.join = () => 'x'; [1]",
-                "Array.prototype.join = () => 's99;a'; [1]",
-                "String.prototype.slice = null; throw 1"
+                "String = null; throw 1",
+                "var n = NumberInt(1); n[Object.getOwnPropertySymbols(n)[0]] = 'x'; n",
+                "var n = NumberInt(1); n[Object.getOwnPropertySymbols(NumberInt.prototype)[0]] = () => 'c99;a'; n"
             })
     void tamperingWithTheRuntimeOnlyFailsTheScript(String source) {
         assertThat(failure(sandbox, source).code()).isEqualTo(JS_INTERPRETER_FAILURE);
