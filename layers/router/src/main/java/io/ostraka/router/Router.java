@@ -227,8 +227,13 @@ public final class Router implements AutoCloseable {
                 sessions,
                 concerns);
         dispatcher.obey(settings);
-        dispatcher.runScriptsWith(
-                parts.scripts().apply(operation -> services.shards().dataFormat(DataFormat.SCRIPTS, operation)));
+        Scripts scripts =
+                parts.scripts().apply(operation -> services.shards().dataFormat(DataFormat.SCRIPTS, operation));
+        dispatcher.runScriptsWith(scripts);
+        if (!scripts.isEnabled()) {
+            // The router forwards much of a request without parsing it.
+            client.forbidScripts();
+        }
         parts.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.timeWith(monitor.traffic());

@@ -16,9 +16,6 @@ import run.endive.runtime.Memory;
 /** The memory of an interpreter that has loaded the global functions and run no script. Each sandbox starts from a copy. Immutable. */
 @NullMarked
 final class InterpreterImage {
-    /** About three times what the global functions take, so that a small script never collects. */
-    private static final int FIRST_COLLECTION_BYTES = 1 << 20;
-
     private static volatile @Nullable InterpreterImage loaded;
 
     private final int pages;
@@ -32,7 +29,6 @@ final class InterpreterImage {
                 .map(InterpreterImage::resource)
                 .collect(Collectors.joining("\n")));
         exports = new RuntimeExports(interpreter.instance());
-        interpreter.connect(exports).collectCyclesFrom(FIRST_COLLECTION_BYTES);
         Memory memory = interpreter.instance().memory();
         pages = memory.pages();
         heapAddress = PinnedBuild.stackBytes(interpreter.instance());

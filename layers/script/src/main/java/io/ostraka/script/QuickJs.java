@@ -29,6 +29,7 @@ final class QuickJs {
     /** Configurable, writable and enumerable. */
     private static final int PLAIN_PROPERTY = 7;
 
+    private static final int MIN_COLLECTED_HEAP_BYTES = 1 << 20;
     private static final int STACK_ALIGNMENT = 16;
     private static final int KIND_MASK = 3;
     private static final int SLICE_KIND = 1;
@@ -52,9 +53,13 @@ final class QuickJs {
         runtime = memory.readInt(context + PinnedBuild.CONTEXT_RUNTIME);
     }
 
-    /** Collects reference cycles once this many bytes are allocated, and then whenever the heap has grown by half. */
-    void collectCyclesFrom(int bytes) {
-        memory.writeI32(runtime + PinnedBuild.RUNTIME_GC_THRESHOLD, bytes);
+    /**
+     * Enables the cycle collector, which the build leaves off with a threshold of -1. After each run, QuickJS sets the threshold to
+     * 1.5 times the heap. The collector is slow, so a small heap gets more room.
+     */
+    void scheduleCollection() {
+        int threshold = runtime + PinnedBuild.RUNTIME_GC_THRESHOLD;
+        memory.writeI32(threshold, Math.max(memory.readInt(threshold), MIN_COLLECTED_HEAP_BYTES));
     }
 
     long exported(Export export) {

@@ -27,9 +27,12 @@ public final class QuickJsSandbox implements Sandbox {
     /** The key of a shared realm has only the scope. Unlike the scope itself, it is cheap to hash. */
     private final SequencedMap<Script, Realm> realms = new LinkedHashMap<>();
 
-    /** Creates a sandbox whose {@code version()} returns {@code version}. The first call in this JVM loads the interpreter. */
-    public QuickJsSandbox(Operation operation, Ids ids, String version) {
-        limits = new ScriptLimits(operation);
+    /**
+     * Creates a sandbox whose {@code version()} returns {@code version}, and whose scripts also end when {@code check} throws. The
+     * first call in this JVM loads the interpreter.
+     */
+    public QuickJsSandbox(Operation operation, Runnable check, Ids ids, String version) {
+        limits = new ScriptLimits(operation, check);
         hostFunctions = new HostFunctions(ids, version);
     }
 

@@ -85,6 +85,7 @@ final class Realm implements Interpreter.Host {
                 interpreter = image.newInterpreter(this);
             }
             QuickJs js = interpreter;
+            js.scheduleCollection();
             ArgumentWriter writer = new ArgumentWriter(js, keepsOriginals);
             running = new ScriptCall(js, writer);
             T result;

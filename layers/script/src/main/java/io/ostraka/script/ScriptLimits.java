@@ -14,13 +14,17 @@ final class ScriptLimits {
     /** MongoDB's limit for one call. It also bounds how long a write's script can hold the lock of a document. */
     private static final Duration CALL_TIMEOUT = Duration.ofSeconds(60);
 
+    private static final long SLEEP_CHECK_NANOS = 100_000_000;
+
     private final Operation operation;
+    private final Runnable requestCheck;
     private final long maxBytes;
     private Deadline callDeadline;
     private long reservedBytes;
 
-    ScriptLimits(Operation operation) {
+    ScriptLimits(Operation operation, Runnable requestCheck) {
         this.operation = operation;
+        this.requestCheck = requestCheck;
         maxBytes = Math.min(MeteredMemory.MAX_BYTES, operation.memory().pool().capacity() / 4);
         callDeadline = operation.deadline();
     }
@@ -34,6 +38,7 @@ final class ScriptLimits {
     /** Also lets other long operations take their turn. */
     void check() {
         operation.checkAlive();
+        requestCheck.run();
         if (callDeadline.hasPassed()) {
             throw JS_INTERPRETER_FAILURE.because(
                     "A script was stopped because one call ran for more than %d seconds", CALL_TIMEOUT.toSeconds());
@@ -41,8 +46,10 @@ final class ScriptLimits {
     }
 
     void sleep(double millis) {
-        operation.sleep(Duration.ofNanos(Math.clamp((long) (millis * 1e6), 0, Math.max(0, callDeadline.nanosLeft()))));
-        check();
+        for (long left = (long) (millis * 1e6); left > 0; left -= SLEEP_CHECK_NANOS) {
+            operation.sleep(Duration.ofNanos(Math.min(left, SLEEP_CHECK_NANOS)));
+            check();
+        }
     }
 
     /** Changes the memory of the request's interpreters. A negative amount always succeeds. */

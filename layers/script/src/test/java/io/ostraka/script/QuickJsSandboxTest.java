@@ -66,7 +66,7 @@ class QuickJsSandboxTest {
     }
 
     private Sandbox sandbox(Operation owner) {
-        return new QuickJsSandbox(owner, ids, "8.0.0");
+        return new QuickJsSandbox(owner, () -> {}, ids, "8.0.0");
     }
 
     private static BsonValue run(Sandbox sandbox, String source) {
@@ -234,8 +234,8 @@ class QuickJsSandboxTest {
         ReduceAccumulator accumulator = new ReduceAccumulator(reduce);
         Operation roomy = Operation.ofProcess("mapReduce", "test", Deadline.never(Clock.SYSTEM));
 
-        BsonValue result = Scripts.enabled(this::sandbox, _ -> DataFormat.LATEST)
-                .run(roomy, () -> {
+        BsonValue result = Scripts.enabled((owner, _) -> sandbox(owner), _ -> DataFormat.LATEST)
+                .run(roomy, () -> {}, () -> {
                     for (int length : List.of(5 << 20, 1, 1, 1)) {
                         accumulator.add(new BsonDocument("k", new BsonDouble(1))
                                 .append("v", new BsonString("x".repeat(length))));

@@ -233,6 +233,7 @@ final class Foundation implements AutoCloseable {
                 table, control, time, settings.clock(), operations, slow, Admission.standard(), sessions, concerns);
         dispatcher.obey(rules);
         dispatcher.runScriptsWith(settings.scripts(_ -> member.formatVersion()));
+        dispatcher.detectStepDownWith(member::stepDownCheck);
         dispatcher.reportLatencyTo(member.background()::recordLatency);
         settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);

@@ -149,7 +149,8 @@ public record ProcessSettings(
     Scripts scripts(ToIntFunction<Operation> dataFormat) {
         return parameters.javascriptEnabled()
                 ? Scripts.enabled(
-                        operation -> new QuickJsSandbox(operation, ids, ProcessInfo.COMPATIBLE_VERSION), dataFormat)
+                        (operation, check) -> new QuickJsSandbox(operation, check, ids, ProcessInfo.COMPATIBLE_VERSION),
+                        dataFormat)
                 : Scripts.disabled(dataFormat);
     }
 

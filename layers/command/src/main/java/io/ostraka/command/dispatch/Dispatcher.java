@@ -82,6 +82,7 @@ public final class Dispatcher {
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
     private volatile Scripts scripts = Scripts.DISABLED;
+    private volatile Supplier<Runnable> stepDownChecks = () -> () -> {};
     private volatile CommandObserver observer = CommandObserver.NONE;
     private volatile LongConsumer latencies = _ -> {};
     private volatile CommandObserver.Timer timer = (_, _, _, _) -> {};
@@ -133,6 +134,11 @@ public final class Dispatcher {
 
     public void runScriptsWith(Scripts enabled) {
         scripts = enabled;
+    }
+
+    /** Sets the source of the check that ends the scripts of a write or transaction. Each request gets its check when it starts. */
+    public void detectStepDownWith(Supplier<Runnable> checks) {
+        stepDownChecks = checks;
     }
 
     public void observeWith(CommandObserver commands) {
@@ -544,7 +550,8 @@ public final class Dispatcher {
 
     private <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
         boolean endsTransaction = command.is(CommandTrait.ENDS_TRANSACTION);
-        Supplier<RawDocument> run = () -> scripts.run(waiter, () -> command.run(request, operation));
+        Runnable stepDownCheck = needsPrimary(command, operation) ? stepDownChecks.get() : () -> {};
+        Supplier<RawDocument> run = () -> scripts.run(waiter, stepDownCheck, () -> command.run(request, operation));
         try {
             return waiter.repeatIfRefused(
                     () -> operation.isRepeatable() || (endsTransaction && !operation.hasProposed()),
@@ -554,6 +561,12 @@ public final class Dispatcher {
                 operation.writes().markUnrepeatable();
             }
         }
+    }
+
+    private static boolean needsPrimary(Command<?> command, Operation operation) {
+        return operation.isInTransaction()
+                || (WriteConcernGate.writes(command, operation.request())
+                        && !operation.database().equals("local"));
     }
 
     /** Returns the command's collection or database, or an empty string for the cluster. */

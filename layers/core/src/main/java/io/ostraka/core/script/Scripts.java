@@ -1,9 +1,9 @@
 package io.ostraka.core.script;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
 import org.jspecify.annotations.NullMarked;
@@ -18,11 +18,21 @@ public final class Scripts {
     /** For a process that runs no scripts and stores no views. */
     public static final Scripts DISABLED = disabled(_ -> DataFormat.LATEST);
 
+    /** The field in {@code $ostraka} with which a router that runs no scripts forbids them on a member. Earlier releases ignore it. */
+    public static final String FORBIDDEN_BY_ROUTER = "noScripts";
+
     // MongoDB's codes without a script engine.
     private static final int WHERE_DISABLED = 6108304;
     private static final int EXPRESSION_DISABLED = 31264;
 
     private static final ScopedValue<Access> CURRENT = ScopedValue.newInstance();
+
+    /** Creates the sandbox of a request, which must be cheap. */
+    @FunctionalInterface
+    public interface Sandboxes {
+        /** A running script calls {@code check} periodically, and ends if it throws. */
+        Sandbox open(Operation operation, Runnable check);
+    }
 
     /** Returns the sandbox, or throws the reason why an operator may not use it. */
     private interface Access {
@@ -34,16 +44,16 @@ public final class Scripts {
         }
     }
 
-    private final @Nullable Function<Operation, Sandbox> sandboxes;
+    private final @Nullable Sandboxes sandboxes;
     private final ToIntFunction<Operation> dataFormat;
 
-    private Scripts(@Nullable Function<Operation, Sandbox> sandboxes, ToIntFunction<Operation> dataFormat) {
+    private Scripts(@Nullable Sandboxes sandboxes, ToIntFunction<Operation> dataFormat) {
         this.sandboxes = sandboxes;
         this.dataFormat = dataFormat;
     }
 
-    /** Enables scripts as soon as the deployment's data format allows them. Creating a sandbox must be cheap. */
-    public static Scripts enabled(Function<Operation, Sandbox> sandboxes, ToIntFunction<Operation> dataFormat) {
+    /** Enables scripts as soon as the deployment's data format allows them. */
+    public static Scripts enabled(Sandboxes sandboxes, ToIntFunction<Operation> dataFormat) {
         return new Scripts(sandboxes, dataFormat);
     }
 
@@ -52,9 +62,13 @@ public final class Scripts {
         return new Scripts(null, dataFormat);
     }
 
-    /** Runs one attempt of a request. */
-    public <T> T run(Operation operation, Supplier<T> work) {
-        return ScopedValue.where(CURRENT, new Request(operation)).call(work::get);
+    public boolean isEnabled() {
+        return sandboxes != null;
+    }
+
+    /** Runs one attempt of a request. Its scripts end when the operation does, or when {@code check} throws. */
+    public <T> T run(Operation operation, Runnable check, Supplier<T> work) {
+        return ScopedValue.where(CURRENT, new Request(operation, check)).call(work::get);
     }
 
     /** Runs work that fails if it parses or runs a script. {@code place} completes "cannot be used inside". */
@@ -106,10 +120,12 @@ public final class Scripts {
 
     private final class Request implements Access {
         private final Operation operation;
+        private final Runnable check;
         private @Nullable Sandbox sandbox;
 
-        Request(Operation operation) {
+        Request(Operation operation, Runnable check) {
             this.operation = operation;
+            this.check = check;
         }
 
         @Override
@@ -117,15 +133,21 @@ public final class Scripts {
             if (sandbox != null) {
                 return sandbox;
             }
-            if (sandboxes == null) {
+            if (sandboxes == null || isForbiddenByRouter()) {
                 throw ErrorCode.location(
                         operator.equals("$where") ? WHERE_DISABLED : EXPRESSION_DISABLED,
                         "%s uses server-side JavaScript, which --noscripting or security.javascriptEnabled has disabled.",
                         operator);
             }
             checkDataFormat(operator);
-            sandbox = sandboxes.apply(operation);
+            sandbox = sandboxes.open(operation, check);
             return sandbox;
+        }
+
+        private boolean isForbiddenByRouter() {
+            RawCursor envelope =
+                    operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
+            return envelope != null && envelope.document().find(FORBIDDEN_BY_ROUTER) != null;
         }
 
         void checkDataFormat(String operator) {

@@ -1,6 +1,7 @@
 package io.ostraka.node.member;
 
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
+import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
@@ -474,6 +475,16 @@ public final class Member implements AutoCloseable {
     /** Whether it leads its set, so that it takes writes. */
     public boolean isLeader() {
         return set.group().leadership().isPresent();
+    }
+
+    /** Returns a check that throws once the current period as primary has ended. On a secondary it never throws. */
+    public Runnable stepDownCheck() {
+        var leadership = set.group().leadership();
+        return () -> {
+            if (leadership.isPresent() && leadership.get().isOver()) {
+                throw INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because("The primary stepped down during the operation");
+            }
+        };
     }
 
     /**

@@ -15,6 +15,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.operation.User;
+import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.core.time.Timeouts;
@@ -83,6 +84,7 @@ public final class ClusterClient implements AutoCloseable {
     private final ReaderThreads readers;
     private final Map<String, Peer> peers;
     private final AtomicBoolean closed;
+    private final AtomicBoolean forbidsScripts;
     private final String replicaSet;
     private final Optional<BsonValue> replicaSetId;
 
@@ -92,6 +94,7 @@ public final class ClusterClient implements AutoCloseable {
         waits = new WaitTimes();
         peers = new ConcurrentHashMap<>();
         closed = new AtomicBoolean();
+        forbidsScripts = new AtomicBoolean();
         replicaSet = "";
         replicaSetId = Optional.empty();
     }
@@ -102,6 +105,7 @@ public final class ClusterClient implements AutoCloseable {
         waits = shared.waits;
         peers = shared.peers;
         closed = shared.closed;
+        forbidsScripts = shared.forbidsScripts;
         this.replicaSet = replicaSet;
         this.replicaSetId = replicaSetId;
     }
@@ -114,6 +118,11 @@ public final class ClusterClient implements AutoCloseable {
     /** Returns a client on the same connections, whose requests carry {@link ClusterProtocol#REPLICA_SET_ID}. */
     public ClusterClient boundTo(Optional<BsonValue> id) {
         return new ClusterClient(this, replicaSet, id);
+    }
+
+    /** Makes members reject the scripts of every later request on these connections, also those of a view that it reads. */
+    public void forbidScripts() {
+        forbidsScripts.set(true);
     }
 
     public Optional<BsonValue> replicaSetId() {
@@ -369,6 +378,9 @@ public final class ClusterClient implements AutoCloseable {
                 .openDocument("$ostraka")
                 .put("v", ClusterProtocol.VERSION);
         envelope.accept(all);
+        if (forbidsScripts.get()) {
+            all.put(Scripts.FORBIDDEN_BY_ROUTER, true);
+        }
         if (!replicaSet.isEmpty()) {
             all.put(ClusterProtocol.REPLICA_SET, replicaSet);
             replicaSetId.ifPresent(id -> all.put(ClusterProtocol.REPLICA_SET_ID, id));

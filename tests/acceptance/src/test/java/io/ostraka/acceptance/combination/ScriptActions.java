@@ -28,7 +28,8 @@ final class ScriptActions {
 
     static {
         // A request would wait for a real thread to load the interpreter, which a simulation cannot replay.
-        new QuickJsSandbox(Operation.ofProcess("find", "test", Deadline.never(Clock.SYSTEM)), Ids.system(), "")
+        new QuickJsSandbox(
+                        Operation.ofProcess("find", "test", Deadline.never(Clock.SYSTEM)), () -> {}, Ids.system(), "")
                 .compile(new Script("1"));
     }
 

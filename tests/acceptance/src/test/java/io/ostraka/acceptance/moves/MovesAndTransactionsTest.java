@@ -12,14 +12,10 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.AsCluster;
+import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
-import io.ostraka.wire.auth.ClusterKey;
-import java.io.IOException;
-import java.io.Reader;
-import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Properties;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonTimestamp;
@@ -58,14 +54,6 @@ class MovesAndTransactionsTest {
         cluster.close();
     }
 
-    private ClusterKey key() throws IOException {
-        Properties stored = new Properties();
-        try (Reader text = Files.newBufferedReader(folder.resolve("cluster.properties"))) {
-            stored.load(text);
-        }
-        return ClusterKey.of(stored.getProperty("key"));
-    }
-
     private String host(String shard) {
         return admin.runCommand(new Document("listShards", 1)).getList("shards", Document.class).stream()
                 .filter(each -> each.getString("_id").equals(shard))
@@ -93,7 +81,7 @@ class MovesAndTransactionsTest {
     @Test
     void aMoveWaitsForWhatIsPreparedAndBlocksNobody() throws Exception {
         try (ClientSession session = client.startSession();
-                AsCluster coordinator = new AsCluster(key())) {
+                AsCluster coordinator = new AsCluster(InProcess.keyOf(folder))) {
             session.startTransaction();
             things.updateOne(session, eq("_id", 1), inc("n", 1));
             String donor = host("shard0");

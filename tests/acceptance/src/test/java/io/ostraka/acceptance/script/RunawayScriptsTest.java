@@ -12,7 +12,11 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.ChildProcess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
+import java.util.LongSummaryStatistics;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.bson.Document;
@@ -87,6 +91,12 @@ class RunawayScriptsTest {
                 .size();
     }
 
+    private static void time(Map<String, LongSummaryStatistics> millis, String name, Runnable request) {
+        long start = System.nanoTime();
+        request.run();
+        millis.computeIfAbsent(name, _ -> new LongSummaryStatistics()).accept((System.nanoTime() - start) / 1_000_000);
+    }
+
     @Test
     @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void readsAndWritesContinueBesideFiftyRunaways() {
@@ -102,14 +112,30 @@ class RunawayScriptsTest {
                                     .append("maxTimeMS", 15_000)))
                     .toList();
 
+            Map<String, LongSummaryStatistics> millis = new LinkedHashMap<>();
             int rounds = 0;
             for (; !scripts.stream().allMatch(CompletableFuture::isDone); rounds++) {
-                Document written = new Document("_id", rounds).append("text", "x".repeat(2_000));
-                ordinary.insertOne(written);
-                assertThat(ordinary.find(new Document("_id", rounds))).containsExactly(written);
+                Document id = new Document("_id", rounds);
+                Document written = new Document(id).append("text", "x".repeat(2_000));
+                time(millis, "insert", () -> ordinary.insertOne(written));
+                time(millis, "find", () -> assertThat(ordinary.find(id)).containsExactly(written));
+                time(millis, "update", () -> ordinary.updateOne(id, Document.parse("{$inc: {n: 1}}")));
+                List<Document> pipeline =
+                        List.of(new Document("$match", id), Document.parse("{$group: {_id: null, n: {$sum: '$n'}}}"));
+                time(
+                        millis,
+                        "aggregate",
+                        () -> assertThat(ordinary.aggregate(pipeline))
+                                .containsExactly(Document.parse("{_id: null, n: 1}")));
             }
 
-            System.out.println(rounds + " inserts and finds ran beside the scripts");
+            millis.forEach((name, times) -> System.out.printf(
+                    Locale.ROOT,
+                    "Beside the scripts: %d of %s, mean %.1f ms, slowest %d ms%n",
+                    times.getCount(),
+                    name,
+                    times.getAverage(),
+                    times.getMax()));
             assertThat(rounds).isGreaterThan(10);
             assertThat(scripts)
                     .map(CompletableFuture::join)

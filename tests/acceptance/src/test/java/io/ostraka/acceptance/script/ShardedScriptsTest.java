@@ -4,13 +4,25 @@ import static io.ostraka.acceptance.support.Awaiting.await;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.ConnectionString;
+import com.mongodb.MongoCommandException;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.StartParameters;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.Socket;
@@ -20,9 +32,12 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -257,6 +272,103 @@ class ShardedScriptsTest {
                         .hasMessageContaining("--noscripting")
                         .hasMessageContaining(command.contains("$where") ? "6108304" : "31264");
             }
+        }
+    }
+
+    @Test
+    void aRouterWithoutScriptingRejectsScriptsThatItOnlyForwards(@TempDir Path folder) throws IOException {
+        String where = "{$where: 'true'}";
+        String set = "[{$set: {v: " + RANDOM + "}}]";
+        List<String> commands = List.of(
+                "{find: '%s', projection: {v: " + RANDOM + "}}",
+                "{count: '%s', query: " + where + "}",
+                "{distinct: '%s', key: 'n', query: " + where + "}",
+                "{update: '%s', updates: [{q: " + where + ", u: {$set: {v: 1}}}]}",
+                "{update: '%s', updates: [{q: {_id: 1}, u: " + set + "}]}",
+                "{delete: '%s', deletes: [{q: " + where + ", limit: 0}]}",
+                "{findAndModify: '%s', query: {_id: 1}, update: " + set + "}",
+                "{findAndModify: '%s', query: {_id: 1}, remove: true, fields: {v: " + RANDOM + "}}",
+                "{explain: {find: '%s', projection: {v: " + RANDOM + "}}}",
+                "{explain: {update: '%s', updates: [{q: {_id: 1}, u: " + set + "}]}}",
+                "{aggregate: '%s', cursor: {}, pipeline: " + set + "}",
+                "{aggregate: '%s', cursor: {}, pipeline: [{$lookup: {from: 'v', pipeline: [], as: 'v'}}]}",
+                "{bulkWrite: 1, nsInfo: [{ns: 'scripts.%s'}], ops: [{update: 0, filter: {_id: 1}, updateMods: " + set
+                        + "}]}",
+                "{listCollections: 1, filter: " + where + "}");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(1).withFolder(folder));
+                MongoClient enabled = MongoClients.create(cluster.connectionString());
+                RouterProcess router = startRouterWithoutScripting(cluster);
+                MongoClient disabled = MongoClients.create("mongodb://" + router.address())) {
+            MongoDatabase scripts = disabled.getDatabase("scripts");
+            disabled.getDatabase("admin").runCommand(Document.parse("{shardCollection: 'scripts.c', key: {_id: 1}}"));
+            scripts.runCommand(Document.parse("{create: 'v', viewOn: 'plain', pipeline: " + set + "}"));
+            for (String name : List.of("plain", "c")) {
+                scripts.getCollection(name).insertOne(new Document("_id", 1));
+                for (String command : commands) {
+                    MongoDatabase target = command.contains("bulkWrite") ? disabled.getDatabase("admin") : scripts;
+                    assertThat(replyOrError(target, command.replace("%s", name)))
+                            .as(command + " on " + name)
+                            .contains("--noscripting");
+                }
+                assertThat(enabled.getDatabase("scripts").getCollection(name).find(Document.parse(where)))
+                        .containsExactly(new Document("_id", 1));
+            }
+        }
+    }
+
+    private static RouterProcess startRouterWithoutScripting(EmbeddedCluster cluster) throws IOException {
+        StartParameters parameters = StartParameters.of(List.of("javascriptEnabled=false"));
+        String configServer = new ConnectionString(cluster.configConnectionString())
+                .getHosts()
+                .getFirst();
+        return RouterProcess.start(
+                InProcess.settings(0, Optional.empty(), parameters, Clock.SYSTEM, InProcess.keyOf(cluster.folder())),
+                "config/" + configServer);
+    }
+
+    private static String replyOrError(MongoDatabase target, String command) {
+        try {
+            return target.runCommand(Document.parse(command)).toJson();
+        } catch (MongoCommandException e) {
+            return e.getResponse().toJson();
+        }
+    }
+
+    @Test
+    void aStepDownEndsTheScriptsOfWritesButNotOfReads(@TempDir Path folder) {
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                MemberProcess member = InProcess.start(MemberProcess.Kind.ALONE, folder, "rs", 0, resources, 0);
+                MongoClient client = MongoClients.create("mongodb://" + member.address() + "/?directConnection=true")) {
+            MongoDatabase target = client.getDatabase("d");
+            MongoDatabase control = client.getDatabase("admin");
+            control.runCommand(new Document("replSetInitiate", new Document()));
+            await(() -> member.member().isLeader());
+            target.getCollection("c").insertOne(new Document("_id", 1));
+            List<CompletableFuture<String>> replies = Stream.of(
+                            "{find: 'c', filter: {$where: 'while (true) sleep(1)'}}",
+                            "{update: 'c', updates: [{q: {_id: 1}, u: [{$set: {a: {$function:"
+                                    + " {body: 'while (true) {}', args: [], lang: 'js'}}}}]}]}",
+                            "{delete: 'c', deletes: [{q: {$where: 'sleep(1e9)'}, limit: 0}]}",
+                            "{mapReduce: 'c', map: 'sleep(1e9)', reduce: '1', out: 'out'}")
+                    .map(command -> CompletableFuture.supplyAsync(
+                            () -> replyOrError(target, command), Thread::startVirtualThread))
+                    .toList();
+            Supplier<List<Document>> running = () -> control.runCommand(Document.parse("{currentOp: 1, ns: 'd.c'}"))
+                    .getList("inprog", Document.class);
+            await(() -> running.get().size() == replies.size());
+
+            control.runCommand(Document.parse("{replSetStepDown: 1, force: true}"));
+
+            // A write that has not reached its script yet is rejected instead.
+            assertThat(replies.subList(1, replies.size()))
+                    .map(CompletableFuture::join)
+                    .allMatch(reply ->
+                            reply.contains("InterruptedDueToReplStateChange") || reply.contains("NotWritablePrimary"))
+                    .anyMatch(reply -> reply.contains("InterruptedDueToReplStateChange"));
+            control.runCommand(new Document("killOp", 1)
+                    .append("op", running.get().getFirst().get("opid")));
+            assertThat(replies.getFirst().join()).contains("\"Interrupted\"");
         }
     }
 

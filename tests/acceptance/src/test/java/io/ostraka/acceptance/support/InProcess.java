@@ -13,9 +13,13 @@ import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.transport.Network;
+import java.io.IOException;
+import java.io.Reader;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Properties;
 import org.bson.BsonDocument;
 
 /** Members in this JVM, each with its own port and folder, as {@code mongod --replSet} would start them. */
@@ -59,6 +63,15 @@ public final class InProcess {
                         OplogTruncator.Limits.DEFAULT,
                         orphanDelayMillis,
                         balancer));
+    }
+
+    /** Returns the key with which a process can join the embedded cluster in a directory. */
+    public static ClusterKey keyOf(Path clusterDirectory) throws IOException {
+        Properties stored = new Properties();
+        try (Reader text = Files.newBufferedReader(clusterDirectory.resolve("cluster.properties"))) {
+            stored.load(text);
+        }
+        return ClusterKey.of(stored.getProperty("key"));
     }
 
     /**

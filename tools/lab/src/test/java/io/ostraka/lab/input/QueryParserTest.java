@@ -16,13 +16,13 @@ class QueryParserTest {
         BsonDocument find = BsonDocument.parse(
                 "{find: 'c', filter: {}, let: {v: {$function: {body: 'while (true) {}', args: [], lang: 'js'}}}}");
         Scripts scripts = Scripts.enabled(
-                _ -> {
+                (_, _) -> {
                     throw new AssertionError("A sandbox was opened");
                 },
                 _ -> DataFormat.LATEST);
         Operation report = Operation.ofProcess("shardKeyReport", "d", Deadline.never(Clock.SYSTEM));
 
-        assertThatThrownBy(() -> scripts.run(report, () -> QueryParser.parse("find", find, find)))
+        assertThatThrownBy(() -> scripts.run(report, () -> {}, () -> QueryParser.parse("find", find, find)))
                 .hasMessageContaining("$function cannot be used");
     }
 }
