@@ -294,7 +294,7 @@ class ShardedScriptsTest {
                 "{aggregate: '%s', cursor: {}, pipeline: [{$lookup: {from: 'v', pipeline: [], as: 'v'}}]}",
                 "{bulkWrite: 1, nsInfo: [{ns: 'scripts.%s'}], ops: [{update: 0, filter: {_id: 1}, updateMods: " + set
                         + "}]}",
-                "{listCollections: 1, filter: " + where + "}");
+                "{listCollections: 1, filter: {$expr: " + RANDOM + "}}");
         try (EmbeddedCluster cluster = EmbeddedCluster.start(
                         ClusterSettings.DEFAULT.withShards(1).withFolder(folder));
                 MongoClient enabled = MongoClients.create(cluster.connectionString());
