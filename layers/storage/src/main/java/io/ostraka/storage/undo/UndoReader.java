@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Deque;
+import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
@@ -24,10 +25,19 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class UndoReader {
 
+    private record Section(long bucket, Family family) {}
+
+    /** No undo record has a key from {@code from} to just before {@code until}, which is null at the end of all records. */
+    @SuppressWarnings("ArrayRecordComponent")
+    private record Gap(byte[] from, byte @Nullable [] until) {}
+
     private final StoreSnapshot snapshot;
     private final List<Long> buckets;
     private final long time;
     private final Rows records;
+
+    /** The result of the last seek in each bucket. Reads in key order then seek only in the buckets that have their key. */
+    private final Map<Section, Gap> gaps = new HashMap<>();
 
     /** Opens the {@code buckets} that hold the writes applied after {@code time}, oldest first. */
     public UndoReader(StoreSnapshot snapshot, List<Long> buckets, long time) {
@@ -80,7 +90,21 @@ public final class UndoReader {
     }
 
     private boolean seek(long bucket, Family family, byte[] key, long from) {
-        return records.seek(UndoRecords.key(bucket, family, key, from)) && isOn(bucket, family, key);
+        byte[] target = UndoRecords.key(bucket, family, key, from);
+        Section section = new Section(bucket, family);
+        Gap gap = gaps.get(section);
+        if (gap != null
+                && Arrays.compareUnsigned(gap.from(), target) <= 0
+                && isAfter(gap.until(), UndoRecords.key(bucket, family, key, -1))) {
+            return false;
+        }
+        boolean found = records.seek(target);
+        gaps.put(section, new Gap(target, found ? records.key() : null));
+        return found && isOn(bucket, family, key);
+    }
+
+    private static boolean isAfter(byte @Nullable [] undoKey, byte[] other) {
+        return undoKey == null || Arrays.compareUnsigned(undoKey, other) > 0;
     }
 
     private boolean isOn(long bucket, Family family, byte[] key) {
