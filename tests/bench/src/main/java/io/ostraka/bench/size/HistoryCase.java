@@ -1,6 +1,5 @@
 package io.ostraka.bench.size;
 
-import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.DeleteOneModel;
 import com.mongodb.client.model.InsertOneModel;
 import com.mongodb.client.model.UpdateOneModel;
@@ -8,9 +7,11 @@ import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.WriteModel;
 import java.io.IOException;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.SplittableRandom;
-import java.util.function.ObjLongConsumer;
+import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonTimestamp;
@@ -19,15 +20,18 @@ import org.jspecify.annotations.NullMarked;
 /** Sends the same writes to two members, of which one keeps their whole history, and compares space and speed. */
 @NullMarked
 final class HistoryCase {
-    private static final int MAX_ROUND_SECONDS = 10;
-    private static final int ROUNDS = 3;
+    private static final int MAX_ROUND_SECONDS = 4;
+    private static final int ROUNDS = 7;
+    private static final int THREADS = 8;
 
     private HistoryCase() {}
 
     /** One write in ten deletes an event and inserts it again. The others change a counter. */
     static void run(int seconds, int rate, long events) throws IOException {
         try (Server keeping = SizeBench.ostraka(
-                        0, "--setParameter", "minSnapshotHistoryWindowInSeconds=" + (2L * seconds + 600));
+                        0,
+                        "--setParameter",
+                        "minSnapshotHistoryWindowInSeconds=" + Math.max(3_600, 2L * seconds + 600));
                 Server plain = SizeBench.ostraka(1, "--setParameter", "minSnapshotHistoryWindowInSeconds=5")) {
             List<Server> both = List.of(keeping, plain);
             for (Server server : both) {
@@ -47,12 +51,26 @@ final class HistoryCase {
             SizeBench.print(
                     "%d s of history at %d writes a second take %.1f MB, %d bytes a write; 5 s take %.1f MB",
                     seconds, rate, bytes / 1e6, Math.max(0, bytes - least) / ((long) seconds * rate), least / 1e6);
+            both.forEach(Server::awaitIdle);
+            int roundSeconds = Math.min(seconds, MAX_ROUND_SECONDS);
+            compare(
+                    "Finds",
+                    both,
+                    roundSeconds,
+                    server -> random -> Events.find(server.collection("events"), random.nextLong(events)));
+            compare(
+                    "Updates",
+                    both,
+                    roundSeconds,
+                    server -> random -> Events.update(server.collection("events"), random.nextLong(events)));
+            compare("Jobs", both, roundSeconds, server -> {
+                JobQueue queue = new JobQueue(server.collection("jobs"));
+                return _ -> queue.cycle();
+            });
+            // This scan comes last, because it would change the cache of only one member.
             SizeBench.print(
                     "A scan takes %.2f s at the oldest time, and %.2f s now",
                     scanSeconds(keeping, first), scanSeconds(keeping, now(keeping)));
-            int roundSeconds = Math.min(seconds, MAX_ROUND_SECONDS);
-            compare("Finds", both, roundSeconds, events, Events::find);
-            compare("Updates", both, roundSeconds, events, Events::update);
         }
     }
 
@@ -85,23 +103,32 @@ final class HistoryCase {
         return SizeBench.secondsSince(start);
     }
 
+    /** Runs a workload on both members in turn. The first round only warms them up, and the order alternates. */
     private static void compare(
-            String name,
-            List<Server> both,
-            int seconds,
-            long events,
-            ObjLongConsumer<MongoCollection<BsonDocument>> operation) {
+            String name, List<Server> both, int seconds, Function<Server, Consumer<SplittableRandom>> workload) {
+        List<Consumer<SplittableRandom>> operations =
+                both.stream().map(workload).toList();
         double[][] rates = new double[2][ROUNDS];
-        for (int round = 0; round < ROUNDS; round++) {
-            for (int i = 0; i < 2; i++) {
-                MongoCollection<BsonDocument> collection = both.get(i).collection("events");
-                rates[i][round] = Clients.run(
-                                8, seconds, round, random -> operation.accept(collection, random.nextLong(events)))
+        for (int round = -1; round < ROUNDS; round++) {
+            for (int turn = 0; turn < 2; turn++) {
+                int member = (round + turn) & 1;
+                double rate = Clients.run(THREADS, seconds, round, operations.get(member))
                         .perSecond();
+                if (round >= 0) {
+                    rates[member][round] = rate;
+                }
             }
         }
+        double[] ratios = new double[ROUNDS];
+        Arrays.setAll(ratios, round -> rates[0][round] / rates[1][round]);
+        Arrays.sort(ratios);
         SizeBench.print(
-                "%s a second: %.0f with that history, %.0f without",
-                name, SizeBench.median(rates[0]), SizeBench.median(rates[1]));
+                "%s a second: %.0f with that history, %.0f without; ratio %.2f (rounds from %.2f to %.2f)",
+                name,
+                SizeBench.median(rates[0]),
+                SizeBench.median(rates[1]),
+                SizeBench.median(ratios),
+                ratios[0],
+                ratios[ROUNDS - 1]);
     }
 }

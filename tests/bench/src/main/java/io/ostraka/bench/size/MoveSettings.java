@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param seconds the time after which balancing is stopped, and the longest wait for the cleanup
  * @param warmUp the seconds in which the JVMs rehearse migrations and queries
  * @param cleanup whether to wait for the cleanup, and measure it
- * @param cleanupDelay the seconds that orphans stay; the servers' default of 900 also outlasts a move of a few gigabytes
+ * @param cleanupDelay the seconds that orphans stay; the servers' default also outlasts a move of a few gigabytes
  * @param cacheMegabytes by default a sixth of the data, but at least MongoDB's minimum
  * @param keys the shard keys of {@code add}
  * @param methods how {@code grow} moves the data
