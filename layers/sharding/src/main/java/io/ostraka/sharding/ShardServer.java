@@ -26,11 +26,13 @@ import io.ostraka.sharding.shard.CollectionPreparation;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.DataSizesCommand;
 import io.ostraka.sharding.shard.HasRunCommand;
+import io.ostraka.sharding.shard.HistoryWindowCopier;
 import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.PlacementCommands;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.shard.ReshardRows;
+import io.ostraka.sharding.shard.RetainedOrphans;
 import io.ostraka.sharding.shard.ShapeCommands;
 import io.ostraka.sharding.shard.ShardGuard;
 import io.ostraka.sharding.shard.ShardIdentity;
@@ -111,7 +113,7 @@ public final class ShardServer implements AutoCloseable {
                 config,
                 this::identity,
                 parts.clock(),
-                member.parameters()::orphanDelayMillis,
+                member.history()::orphanDelayMillis,
                 parts.refreshes());
         deleter = new RangeDeleter(
                 member.snapshots(),
@@ -187,6 +189,7 @@ public final class ShardServer implements AutoCloseable {
                 term,
                 clock));
         member.keepOplogFrom(this::followedFrom);
+        member.history().countOrphansWith(RetainedOrphans::list);
         parts.guard()
                 .open(new ShardGuard.Parts(
                         member.snapshots(),
@@ -245,7 +248,12 @@ public final class ShardServer implements AutoCloseable {
         mover.start();
         term.task("write-block-cleaner").every(WriteBlockCleaner.INTERVAL, blocks::check);
         transactions.start();
-        term.task("cluster-check").interruptible().start(Trigger.NOW, config::checkCluster);
+        // A config server that is also a shard stores the original of the parameter.
+        ConfigLink.ClusterCheckListener copier =
+                guard.isOfShard() ? new HistoryWindowCopier(config, member.rules()) : (_, _, _) -> {};
+        term.task("cluster-check")
+                .interruptible()
+                .start(Trigger.NOW, operation -> config.checkCluster(copier, operation));
         term.task("address-reporter")
                 .interruptible()
                 .start(Trigger.NOW, new AddressReporter(config, this::identity, member.set()));

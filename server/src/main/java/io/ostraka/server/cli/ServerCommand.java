@@ -278,8 +278,10 @@ final class ServerCommand {
         }
 
         private static long orphanDelay(ServerSettings settings) {
-            long usual = MemberProcess.Settings.ORPHAN_DELAY_MILLIS / 1_000;
-            return number(settings, "orphanCleanupDelaySecs", usual) * 1_000;
+            String name = "orphanCleanupDelaySecs";
+            return parameter(settings, name).orElse("-1").equals("-1")
+                    ? MemberProcess.Settings.DEFAULT_ORPHAN_DELAY
+                    : number(settings, name, 0) * 1_000;
         }
 
         private static StorageLimits limits(ServerSettings settings) {

@@ -1,7 +1,9 @@
 package io.ostraka.server.embedded;
 
+import io.ostraka.server.process.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -19,7 +21,8 @@ import java.util.function.Consumer;
  * @param bindIps addresses listened on
  * @param inMemory whether the cluster's processes reach each other without sockets
  * @param balancerIdle pause between rounds of the balancer that found nothing to do
- * @param orphanDelay how long documents stay that a move left behind
+ * @param orphanDelay how long orphaned documents stay. The default, the duration of {@link ChronoUnit#FOREVER}, stands for
+ *     as long as the snapshot history needs them.
  * @param memoryBytes memory of the storage engines together, outside the heap
  * @param slowMillis operations that took longer are logged
  * @param authentication present if clients must authenticate
@@ -74,7 +77,7 @@ public record ClusterSettings(
             List.of("127.0.0.1"),
             true,
             Duration.ofSeconds(1),
-            Duration.ofMinutes(15),
+            ChronoUnit.FOREVER.getDuration(),
             256L << 20,
             100);
 
@@ -227,7 +230,13 @@ public record ClusterSettings(
         return with(copy -> copy.balancerIdle = pause);
     }
 
-    /** Sets the delay before orphaned documents are deleted. */
+    long orphanDelayMillis() {
+        return orphanDelay.equals(DEFAULT.orphanDelay)
+                ? MemberProcess.Settings.DEFAULT_ORPHAN_DELAY
+                : orphanDelay.toMillis();
+    }
+
+    /** Sets a fixed delay before orphaned documents are deleted. By default it follows the snapshot history. */
     public ClusterSettings withOrphanDelay(Duration delay) {
         return with(copy -> copy.orphanDelay = delay);
     }

@@ -273,7 +273,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                         settings.members() > 1,
                         resources,
                         OplogTruncator.Limits.DEFAULT,
-                        settings.orphanDelay().toMillis(),
+                        settings.orphanDelayMillis(),
                         new Balancer.Limits(
                                 Duration.ofMillis(100),
                                 settings.balancerIdle(),

@@ -22,6 +22,7 @@ import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
 import io.ostraka.node.disk.Scrubber;
 import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.member.HistoryRetention;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
@@ -84,7 +85,7 @@ public final class MemberProcess implements AutoCloseable {
      * @param waits whether an empty member waits to be initiated or added; otherwise it is a set of its own at once
      * @param resources shared by all members of the JVM; owned by the caller
      * @param oplog how much of the oplog is kept
-     * @param orphanDelayMillis how long documents stay that a move left behind
+     * @param orphanDelayMillis how long orphaned documents stay, or {@link #DEFAULT_ORPHAN_DELAY}
      * @param balancer pauses of the balancer, on a config server
      * @param alone how the group of a member that is a set of its own is opened
      */
@@ -111,8 +112,8 @@ public final class MemberProcess implements AutoCloseable {
             this(kind, folder, setName, waits, resources, oplog, orphanDelayMillis, balancer, LocalGroup::open);
         }
 
-        /** As in MongoDB ({@code orphanCleanupDelaySecs}). */
-        public static final long ORPHAN_DELAY_MILLIS = 900_000;
+        /** Leaves {@code orphanCleanupDelaySecs} unset, so that the delay follows the snapshot history. */
+        public static final long DEFAULT_ORPHAN_DELAY = HistoryRetention.UNSET;
     }
 
     /** The parameter that says how many megabytes of the disk are kept free: below, writes are refused (14031). */
@@ -161,7 +162,7 @@ public final class MemberProcess implements AutoCloseable {
                     process.clock()));
             search = searching;
             member.snapshots().useSearch(search);
-            member.parameters().setOrphanDelayMillis(settings.orphanDelayMillis);
+            member.history().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());
             cluster = clusterRole(process, guard);
@@ -351,6 +352,7 @@ public final class MemberProcess implements AutoCloseable {
 
     private List<Parameters.Parameter> parameters() {
         List<Parameters.Parameter> all = new ArrayList<>(member.parameters().table());
+        all.addAll(member.history().parameters());
         // The store was opened with this value before the table existed.
         BsonString rocksOptions = new BsonString(member.engine().limits().describeOptions());
         all.add(new Parameters.Parameter(

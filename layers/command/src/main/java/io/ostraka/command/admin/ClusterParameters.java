@@ -8,11 +8,13 @@ import io.ostraka.core.error.ErrorCode;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
@@ -28,16 +30,21 @@ import org.bson.BsonValue;
  * @param set the explicitly set parameters, by name
  */
 public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlocked) {
+    public static final String SNAPSHOT_HISTORY = "snapshotHistory";
+
     static final String DEFAULT_MAX_TIME = "defaultMaxTimeMS";
 
     private static final String READS = "readOperations";
+    private static final String WINDOW = "windowSeconds";
 
     /** Pre-images are kept as long as the oplog; their expiry is not configurable. */
     private static final Map<String, BsonDocument> DEFAULTS = new TreeMap<>(Map.of(
             "changeStreamOptions",
             new BsonDocument("preAndPostImages", new BsonDocument("expireAfterSeconds", new BsonString("off"))),
             DEFAULT_MAX_TIME,
-            new BsonDocument(READS, new BsonInt64(0))));
+            new BsonDocument(READS, new BsonInt64(0)),
+            SNAPSHOT_HISTORY,
+            new BsonDocument(WINDOW, new BsonString("default"))));
 
     static final ClusterParameters NONE = new ClusterParameters(Map.of(), false);
 
@@ -61,6 +68,14 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
             throw BAD_VALUE.because("setClusterParameter takes one parameter and its document: {name: {...}}");
         }
         String name = parameter.getFirstKey();
+        if (name.equals(SNAPSHOT_HISTORY) && !value.equals(known(name))) {
+            if (value.size() != 1 || windowSeconds(value).isEmpty()) {
+                throw BAD_VALUE.because(
+                        "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from 0 to %d or \"default\".",
+                        name, value, WINDOW, Integer.MAX_VALUE);
+            }
+            return parameter;
+        }
         boolean good = name.equals(DEFAULT_MAX_TIME)
                 ? value.keySet().equals(known(name).keySet())
                         && value.get(READS).isNumber()
@@ -89,6 +104,23 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     long readMaxTimeMillis() {
         BsonDocument limit = set.get(DEFAULT_MAX_TIME);
         return limit == null ? 0 : limit.getNumber(READS).longValue();
+    }
+
+    /** Returns the value of {@link #SNAPSHOT_HISTORY}. */
+    public BsonDocument snapshotHistory() {
+        return set.getOrDefault(SNAPSHOT_HISTORY, known(SNAPSHOT_HISTORY));
+    }
+
+    /** Returns the length of the snapshot history, if an operator has set it. */
+    public OptionalLong historyWindowSeconds() {
+        return windowSeconds(snapshotHistory());
+    }
+
+    private static OptionalLong windowSeconds(BsonDocument value) {
+        double seconds = value.get(WINDOW) instanceof BsonNumber number ? number.doubleValue() : -1;
+        return seconds >= 0 && seconds <= Integer.MAX_VALUE && seconds == Math.rint(seconds)
+                ? OptionalLong.of((long) seconds)
+                : OptionalLong.empty();
     }
 
     /** The reply of {@code getClusterParameter}. */

@@ -16,6 +16,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongConsumer;
+import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
@@ -102,6 +103,14 @@ public final class Parameters {
                 holder.value = new BsonInt64(number);
                 return holder.value;
             });
+        }
+
+        /** Creates an integer parameter that overrides a derived value until it is set to -1. It shows the value in effect. */
+        public static Parameter override(String name, LongSupplier effective, LongConsumer obey) {
+            return new Parameter(
+                    name,
+                    () -> new BsonInt64(effective.getAsLong()),
+                    number(name, -1, -1, Integer.MAX_VALUE, obey).set());
         }
 
         /** Creates a boolean parameter. */

@@ -76,7 +76,9 @@ public enum DataFormat {
     /** A search's page token ends with the shard key. Earlier releases reject such a token. */
     SHARD_KEYS_IN_PAGE_TOKENS(9),
     /** Oplog entries name the command that wrote them, if it can write several documents. */
-    WRITE_IDS(9);
+    WRITE_IDS(9),
+    /** The snapshot history lasts an hour or as the cluster sets it, and range deletions can wait for it. */
+    LONG_HISTORY(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

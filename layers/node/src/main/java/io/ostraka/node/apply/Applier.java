@@ -96,7 +96,7 @@ final class Applier {
                 .finish(
                         batch,
                         ident -> after.catalog().byIdent(ident).isPresent()
-                                || stored.history().retained().contains(ident));
+                                || stored.history().retained().containsKey(ident));
         data.finish();
         MetaRows.putPosition(batch, after);
         stored.redo().append(batch, before.time(), lastTime, entries);

@@ -15,8 +15,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
-import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -27,7 +25,9 @@ import org.jspecify.annotations.NullMarked;
 final class History {
     private static final byte[] BUCKETS_KEY = {'h'};
     private static final byte DROPPED = 'x';
-    private static final int BUCKETS_PER_WINDOW = 8;
+    private static final int BUCKET_BYTES = 2 * Long.BYTES;
+    private static final int MIN_BUCKETS = 8;
+    private static final int MAX_BUCKETS = 96;
 
     /** Deletions must not fill a disk that is below its reserve with their own history. */
     private static final long LOW_DISK_BYTES = 4 << 20;
@@ -41,7 +41,7 @@ final class History {
     /** The cluster time at which each retained collection or index was dropped, by ident. */
     private final Map<Integer, Long> dropped = new HashMap<>();
 
-    private long bucketMillis = TimeUnit.SECONDS.toMillis(HistoryLimits.DEFAULT_WINDOW_SECONDS) / BUCKETS_PER_WINDOW;
+    private long bucketMillis = bucketMillis(HistoryLimits.BASE_WINDOW_MILLIS);
     private long lastWriteMillis;
     private boolean diskLow;
     private long lowDiskBytes;
@@ -57,8 +57,23 @@ final class History {
         }
     }
 
+    /**
+     * A transaction's scan steps over the undo records of the newest bucket, so a longer window has more buckets instead
+     * of longer ones. An old read seeks in each later bucket, which limits their number.
+     */
+    private static long bucketMillis(long windowMillis) {
+        return Math.max(
+                Math.clamp(windowMillis, HistoryLimits.MIN_WINDOW_MILLIS, HistoryLimits.BASE_WINDOW_MILLIS)
+                        / MIN_BUCKETS,
+                windowMillis / MAX_BUCKETS);
+    }
+
+    private static byte[] stored(StoreSnapshot store) {
+        return Objects.requireNonNullElse(store.get(Family.META, BUCKETS_KEY), new byte[0]);
+    }
+
     private static List<Bucket> load(StoreSnapshot store) {
-        ByteBuffer in = ByteBuffer.wrap(Objects.requireNonNullElse(store.get(Family.META, BUCKETS_KEY), new byte[0]));
+        ByteBuffer in = ByteBuffer.wrap(stored(store));
         List<Bucket> all = new ArrayList<>();
         while (in.hasRemaining()) {
             all.add(new Bucket(in.getLong(), in.getLong()));
@@ -69,9 +84,11 @@ final class History {
     /** Opens the undo records of a snapshot's writes after an earlier time, unless some have expired. */
     static Optional<UndoReader> since(StoreSnapshot store, long time) {
         List<Long> needed = new ArrayList<>();
-        for (Bucket bucket : load(store).reversed()) {
-            needed.addFirst(bucket.id());
-            if (Long.compareUnsigned(bucket.id(), time) <= 0) {
+        byte[] stored = stored(store);
+        for (int offset = stored.length - BUCKET_BYTES; offset >= 0; offset -= BUCKET_BYTES) {
+            long id = Keys.getLong(stored, offset);
+            needed.addFirst(id);
+            if (Long.compareUnsigned(id, time) <= 0) {
                 return Optional.of(new UndoReader(store, needed, time));
             }
         }
@@ -80,7 +97,13 @@ final class History {
 
     /** Returns the earliest time that a snapshot at {@code now} can be read at. */
     static long start(StoreSnapshot store, long now) {
-        return load(store).stream().mapToLong(Bucket::id).findFirst().orElse(now);
+        byte[] stored = stored(store);
+        return stored.length == 0 ? now : Keys.getLong(stored, 0);
+    }
+
+    /** Returns the cluster time at which each bucket starts, oldest first. */
+    static List<Long> bucketStarts(StoreSnapshot store) {
+        return load(store).stream().map(Bucket::id).toList();
     }
 
     /** Returns the bucket for the writes that follow a cluster time. */
@@ -116,22 +139,22 @@ final class History {
                 ByteBuffer.allocate(Long.BYTES).putLong(time).array());
     }
 
-    /** Returns the idents of dropped data that is still stored.  */
-    Set<Integer> retained() {
-        return dropped.keySet();
+    /** Returns the time of each drop whose data is still stored, by ident. */
+    Map<Integer, Long> retained() {
+        return dropped;
     }
 
     /** Deletes the buckets that are older than the limits. */
     void expire(HistoryLimits limits, long time, Batch batch) {
         diskLow = limits.diskLow();
-        bucketMillis = Math.max(HistoryLimits.MIN_WINDOW_MILLIS, limits.windowMillis()) / BUCKETS_PER_WINDOW;
+        bucketMillis = bucketMillis(limits.windowMillis());
         int expired = 0;
         for (; expired < buckets.size(); expired++) {
             boolean last = expired == buckets.size() - 1;
             // A bucket from the future was written under a wrong clock.
             long age = Math.abs(clock.wallMillis()
                     - (last ? lastWriteMillis : buckets.get(expired).endMillis()));
-            if (age < limits.windowMillis()
+            if (age < limits.windowMillisOf(buckets.get(expired).id())
                     || Long.compareUnsigned(
                                     last ? time : buckets.get(expired + 1).id(), limits.neededFrom())
                             > 0) {
@@ -174,7 +197,7 @@ final class History {
     }
 
     private void store(Batch batch) {
-        ByteBuffer out = ByteBuffer.allocate(2 * Long.BYTES * buckets.size());
+        ByteBuffer out = ByteBuffer.allocate(BUCKET_BYTES * buckets.size());
         buckets.forEach(bucket -> out.putLong(bucket.id()).putLong(bucket.endMillis()));
         batch.put(Family.META, BUCKETS_KEY, out.array());
     }

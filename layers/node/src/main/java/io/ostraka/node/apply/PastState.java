@@ -77,6 +77,11 @@ public record PastState(StoreSnapshot store, AppliedState state) {
         return History.start(snapshot, now);
     }
 
+    /** Returns the times at which the history can start as it expires, oldest first. */
+    public static List<Long> bucketStarts(StoreSnapshot snapshot) {
+        return History.bucketStarts(snapshot);
+    }
+
     private static Catalog catalog(UndoReader undo, Catalog now, MemoryAccount memory) {
         List<byte[]> changed = undo.changedKeys(Family.META, MetaRows.collectionKey(0), MetaRows.collectionKey(-1));
         if (changed.isEmpty()) {

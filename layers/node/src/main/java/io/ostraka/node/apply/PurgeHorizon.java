@@ -30,7 +30,7 @@ final class PurgeHorizon {
         byte[] stored = store.get(Family.META, MetaRows.purgeHorizonKey(collection.ident()));
         if (stored != null && Long.compareUnsigned(time, Keys.getLong(stored, 0)) < 0) {
             throw ErrorCode.SNAPSHOT_TOO_OLD.because(
-                    "Cannot read '%s' at timestamp (%d, %d): migrated documents have since been deleted. Start a new snapshot, or raise minSnapshotHistoryWindowInSeconds on all members.",
+                    "Cannot read '%s' at timestamp (%d, %d): migrated documents have since been deleted. Start a new snapshot, or keep a longer history on all members with the cluster parameter snapshotHistory.",
                     collection.namespace(), time >>> 32, time & 0xFFFFFFFFL);
         }
     }

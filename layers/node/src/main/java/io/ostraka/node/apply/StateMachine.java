@@ -21,9 +21,9 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
@@ -261,11 +261,11 @@ public final class StateMachine implements ReplicatedState {
         });
     }
 
-    /** Returns the idents of the dropped collections and indexes that the history still needs. */
-    public Set<Integer> retainedIdents() {
+    /** Returns the dropped collections and indexes that the history still needs: the time of each drop, by ident. */
+    public Map<Integer, Long> retainedDrops() {
         writing.lock();
         try {
-            return Set.copyOf(stored.history().retained());
+            return new HashMap<>(stored.history().retained());
         } finally {
             writing.unlock();
         }

@@ -168,7 +168,7 @@ public final class NodeCommands {
                         .withParser(ConcernDefaults::parse)
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member.set()));
-        all.addAll(new ClusterSettingsCommands(member.rules(), member::upgradeFormat)
+        all.addAll(new ClusterSettingsCommands(member.rules(), member::formatVersion, member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }

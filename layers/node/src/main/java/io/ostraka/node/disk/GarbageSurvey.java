@@ -238,6 +238,10 @@ final class GarbageSurvey {
     }
 
     private long dataBytes(int fromIdent, int toIdent) {
+        return dataBytes(engine, fromIdent, toIdent);
+    }
+
+    static long dataBytes(Engine engine, int fromIdent, int toIdent) {
         byte[] from = Keys.ofInt(fromIdent);
         byte[] to = Keys.ofInt(toIdent);
         return engine.estimatedBytes(Family.RECORDS, from, to) + engine.estimatedBytes(Family.INDEX, from, to);

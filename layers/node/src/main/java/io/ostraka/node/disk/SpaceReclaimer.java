@@ -89,7 +89,8 @@ final class SpaceReclaimer {
         surveyedNanos = clock.nanos();
         snapshots.pruneCounters();
         try (Snapshot snapshot = snapshots.open()) {
-            queue(new GarbageSurvey(engine, snapshot, diskLow, sweptSizes).run(machine.retainedIdents()));
+            queue(new GarbageSurvey(engine, snapshot, diskLow, sweptSizes)
+                    .run(machine.retainedDrops().keySet()));
         }
     }
 

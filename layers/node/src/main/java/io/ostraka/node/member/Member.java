@@ -20,7 +20,6 @@ import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.apply.AppliedMark;
-import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.apply.RowCounters;
 import io.ostraka.node.apply.StateMachine;
@@ -72,6 +71,7 @@ import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
@@ -123,6 +123,7 @@ public final class Member implements AutoCloseable {
     private final Object localLock = new Object();
     private final StoredConcerns concerns;
     private final StoredRules rules;
+    private final HistoryRetention history;
 
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
@@ -200,6 +201,17 @@ public final class Member implements AutoCloseable {
         }
         stampFormat();
         compactor = new Compactor(engine, machine, snapshots, tasks, settings.clock());
+        rules = new StoredRules(this);
+        history = new HistoryRetention(
+                engine,
+                machine,
+                snapshots,
+                disk.monitor(),
+                this::formatVersion,
+                // The database local keeps the shortest history.
+                () -> owner.isPresent()
+                        ? OptionalLong.of(0)
+                        : rules.all().parameters().historyWindowSeconds());
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
@@ -207,8 +219,7 @@ public final class Member implements AutoCloseable {
                 set::raft,
                 set::askForNoop,
                 disk.monitor(),
-                low -> HistoryLimits.of(
-                        owner.isPresent() ? 0 : parameters.historySeconds(), transactions.oldestSnapshot(), low),
+                low -> history.limits(transactions.oldestSnapshot(), low),
                 background);
         fsyncLock = new FsyncLock(
                 engine.files(),
@@ -221,7 +232,6 @@ public final class Member implements AutoCloseable {
         }
         profiles = new Profiles(snapshots);
         concerns = new StoredConcerns(this);
-        rules = new StoredRules(this);
         snapshots.show(new Oplog(() -> oplogBounds.get().bytes()));
         snapshots.show(new FixedCollection("system.replset", 1, new BsonDocument(), this::shownConfig));
         primaryServices = new PrimaryServices(set.group(), runner);
@@ -579,6 +589,10 @@ public final class Member implements AutoCloseable {
     /** The concerns of requests that name none. */
     public MemberParameters parameters() {
         return parameters;
+    }
+
+    public HistoryRetention history() {
+        return history;
     }
 
     public StoredRules rules() {

@@ -2,7 +2,6 @@ package io.ostraka.node.member;
 
 import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.core.memory.HeapShare;
-import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.expiry.TtlSchedule;
 import io.ostraka.query.run.QueryLimits;
 import java.time.Duration;
@@ -22,9 +21,7 @@ public final class MemberParameters {
     private volatile QueryLimits limits = QueryLimits.DEFAULT;
     private volatile boolean diskUse = true;
     private volatile boolean sealsTimeSeries = true;
-    private volatile long historySeconds = HistoryLimits.DEFAULT_WINDOW_SECONDS;
 
-    private volatile long orphanDelayMillis;
     private volatile long rangeDeleterDelayMillis;
     private volatile int rangeDeleterBatchSize;
     private volatile int maxConcurrentMigrations = DEFAULT_MIGRATIONS;
@@ -32,15 +29,6 @@ public final class MemberParameters {
     /** The most ranges that the balancer moves to this shard, or away from it, at once. */
     public int maxConcurrentMigrations() {
         return maxConcurrentMigrations;
-    }
-
-    /** How long orphaned documents stay after a migration. */
-    public long orphanDelayMillis() {
-        return orphanDelayMillis;
-    }
-
-    public void setOrphanDelayMillis(long millis) {
-        orphanDelayMillis = millis;
     }
 
     public long rangeDeleterDelayMillis() {
@@ -54,10 +42,6 @@ public final class MemberParameters {
 
     boolean sealsTimeSeries() {
         return sealsTimeSeries;
-    }
-
-    long historySeconds() {
-        return historySeconds;
     }
 
     public TtlSchedule expiry() {
@@ -80,18 +64,6 @@ public final class MemberParameters {
     /** As {@code getParameter} and {@code setParameter} know them. */
     public List<Parameter> table() {
         return List.of(
-                Parameter.number(
-                        "minSnapshotHistoryWindowInSeconds",
-                        HistoryLimits.DEFAULT_WINDOW_SECONDS,
-                        0,
-                        Integer.MAX_VALUE,
-                        seconds -> historySeconds = seconds),
-                Parameter.number(
-                        "orphanCleanupDelaySecs",
-                        orphanDelayMillis / 1_000,
-                        0,
-                        Integer.MAX_VALUE,
-                        seconds -> orphanDelayMillis = seconds * 1_000),
                 Parameter.number(
                         "rangeDeleterBatchDelayMS",
                         0,

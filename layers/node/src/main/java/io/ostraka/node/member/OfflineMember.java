@@ -94,7 +94,7 @@ public final class OfflineMember implements AutoCloseable {
         if (Long.compareUnsigned(record.time(), snapshots.time()) > 0) {
             Check.that(group == null && record.previous() == snapshots.time(), "the redo log continues the store");
             machine.apply(record.entries());
-            machine.expireHistory(HistoryLimits.of(0, -1, false));
+            machine.expireHistory(HistoryLimits.of(0, 0, -1, false));
             Check.that(record.time() == snapshots.time(), "a replayed batch gets its original time");
         }
     }

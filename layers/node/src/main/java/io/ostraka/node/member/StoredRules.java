@@ -73,6 +73,15 @@ public final class StoredRules implements QueryRules {
         if (member.settings().guard().isOfShard()) {
             throw ILLEGAL_OPERATION.because("Cluster-wide settings must be changed through a router, not on a shard");
         }
+        return store(how, operation);
+    }
+
+    /** Stores a shard's copy of a cluster parameter, given as {@code {name: value}}. */
+    public void copyParameter(BsonDocument parameter, Operation operation) {
+        var _ = store(now -> now.with(parameter), operation);
+    }
+
+    private ClusterRules store(UnaryOperator<ClusterRules> how, Operation operation) {
         ClusterRules changed = member.transact(List.of(SETTINGS), List.of(), operation, evaluation -> {
             ClusterRules after = how.apply(evaluation
                     .get(SETTINGS, new BsonString(ClusterRules.ID))

@@ -282,7 +282,7 @@ class ReferencedRecordsTest {
         plain.machine.apply(batch);
         batch.clear();
         for (Store store : List.of(referring, plain)) {
-            store.machine.expireHistory(new HistoryLimits(0, -1, false));
+            store.machine.expireHistory(new HistoryLimits(0, 0, -1, false));
         }
         if (storeAsReferences()) {
             restart();

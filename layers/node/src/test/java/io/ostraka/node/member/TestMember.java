@@ -23,10 +23,16 @@ public final class TestMember implements AutoCloseable {
     public static final Namespace USERS = new Namespace("test", "users");
 
     private final Path folder;
+    private final Clock clock;
     private final StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
     private Member member;
 
     public TestMember(Path folder) {
+        this(folder, Clock.SYSTEM);
+    }
+
+    public TestMember(Path folder, Clock clock) {
+        this.clock = clock;
         this.folder = folder;
         member = open();
     }
@@ -42,7 +48,7 @@ public final class TestMember implements AutoCloseable {
                 OplogTruncator.Limits.DEFAULT,
                 PlacementGuard.OPEN,
                 SetOpening.ALONE,
-                Clock.SYSTEM,
+                clock,
                 Ids.system());
         return Member.open(settings, () -> Stamp.fresh("0.1.0", new UUID(1, 1), new UUID(2, 2)));
     }

@@ -79,7 +79,7 @@ public final class MemberStore implements CatalogStore {
         MemberStore past = new MemberStore(views, collectionWriter, atomicWrite, format, clusterClock, clock, duty);
         past.snapshots = () -> views.at(time.getValue())
                 .orElseThrow(() -> ErrorCode.SNAPSHOT_TOO_OLD.because(
-                        "The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or raise their minSnapshotHistoryWindowInSeconds.",
+                        "The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or keep a longer history with the cluster parameter snapshotHistory.",
                         time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc())));
         return past;
     }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -45,7 +46,10 @@ final class ForeignShards {
                     if (!request.clusterId().equals(clusterId.get())) {
                         seenUntil = Deadline.in(services.clock(), MEMORY_MILLIS);
                     }
-                    return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()));
+                    return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
+                            .append(
+                                    ClusterParameters.SNAPSHOT_HISTORY,
+                                    services.settings().snapshotHistory());
                 });
     }
 

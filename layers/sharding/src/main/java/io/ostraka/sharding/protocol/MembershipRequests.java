@@ -121,7 +121,7 @@ public final class MembershipRequests {
         }
     }
 
-    /** A shard's periodic request for the config servers' cluster ID, which also tells them its own. */
+    /** A shard's periodic request for the config servers' cluster ID and history window. It also tells them its own cluster ID. */
     public record CheckClusterRequest(ObjectId clusterId) {
         public static final String NAME = "_configsvrCheckCluster";
 

@@ -26,7 +26,7 @@ final class AbandonedCopy {
                         .isPresent();
     }
 
-    private static boolean ownsNothing(Snapshot snapshot, CollectionEntry copy) {
+    static boolean ownsNothing(Snapshot snapshot, CollectionEntry copy) {
         return snapshot.totals(copy).owned() == 0
                 && copy.ownership()
                         .filter(ownership ->

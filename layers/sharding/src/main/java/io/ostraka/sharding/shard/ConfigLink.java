@@ -30,6 +30,11 @@ import org.slf4j.LoggerFactory;
 /** A shard's way to the config servers. */
 public final class ConfigLink {
 
+    /** Acts on the config servers' reply to a cluster check. If it throws CommandException, the check is soon repeated. */
+    public interface ClusterCheckListener {
+        void replied(CheckClusterRequest request, BsonDocument reply, Operation operation);
+    }
+
     private static final Logger LOG = LoggerFactory.getLogger(ConfigLink.class);
 
     private final ShardClients config;
@@ -147,14 +152,16 @@ public final class ConfigLink {
     }
 
     /** Compares cluster IDs with the config servers, so that both sides notice if those were emptied. */
-    public Trigger checkCluster(Operation operation) {
+    public Trigger checkCluster(ClusterCheckListener listener, Operation operation) {
         boolean known = mismatch.isPresent();
         try {
-            identity.get()
-                    .ifPresent(mine -> checkClusterId(config.call(
-                            ShardId.CONFIG,
-                            new CheckClusterRequest(mine.clusterId()).toBson(),
-                            operation.deadline().atMost(Timeouts.PRIMARY.millis()))));
+            identity.get().ifPresent(mine -> {
+                CheckClusterRequest request = new CheckClusterRequest(mine.clusterId());
+                BsonDocument reply = config.call(
+                        ShardId.CONFIG, request.toBson(), operation.deadline().atMost(Timeouts.PRIMARY.millis()));
+                checkClusterId(reply);
+                listener.replied(request, reply, operation);
+            });
         } catch (CommandException e) {
             if (!known && mismatch.isPresent()) {
                 LogEvent.log(LOG.atError(), 20_008_211, "{reason}", e.getMessage());

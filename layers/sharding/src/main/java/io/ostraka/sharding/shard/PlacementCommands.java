@@ -445,6 +445,12 @@ public final class PlacementCommands {
      * @return false if it is still here
      */
     private boolean dropUnused(Namespace namespace, UUID uuid, boolean prepared, Operation operation) {
+        return dropUnowned(namespace, uuid, prepared, false, operation);
+    }
+
+    /** Like {@link #dropUnused}, but {@code withOrphans} also drops a collection that stores orphaned documents. */
+    private boolean dropUnowned(
+            Namespace namespace, UUID uuid, boolean prepared, boolean withOrphans, Operation operation) {
         Departures.record(atomicWrite, namespace.toString(), operation);
         return atomicWrite.run(List.of(namespace), List.of(), operation, evaluation -> {
             Optional<CollectionEntry> found = evaluation
@@ -452,7 +458,8 @@ public final class PlacementCommands {
                     .find(namespace)
                     .filter(entry -> entry.uuid().equals(uuid));
             boolean used = found.filter(entry -> ReshardPlan.isCopy(namespace)
-                            || evaluation.snapshot().totals(entry).documents() > 0
+                            || (!withOrphans
+                                    && evaluation.snapshot().totals(entry).documents() > 0)
                             || entry.ownership()
                                     .filter(owned -> owned.isPrepared()
                                             ? !prepared
@@ -467,7 +474,7 @@ public final class PlacementCommands {
     }
 
     private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
-        long ranges = deleter.finishAll();
+        long ranges = deleter.finishDrain(_ -> {});
         try (Snapshot snapshot = snapshots.open()) {
             int reshardings = StoredRows.all(snapshot, ReshardRows.DONORS).size()
                     + StoredRows.all(snapshot, ReshardRows.RECIPIENTS).size();
@@ -484,11 +491,17 @@ public final class PlacementCommands {
     }
 
     private BsonDocument dropLeft(DropLeftRequest request, Operation operation) {
-        for (CollectionEntry entry : snapshots.catalog().all()) {
-            if (!List.of("admin", "config", "local").contains(entry.namespace().database())) {
-                BsonDocument unused = dropEmptied(entry.namespace(), entry.uuid(), operation);
+        var _ = deleter.finishDrain(onlyOrphans -> {
+            for (CollectionEntry entry : snapshots.catalog().all()) {
+                if (!List.of("admin", "config", "local")
+                        .contains(entry.namespace().database())) {
+                    var _ = dropUnowned(
+                            entry.namespace(), entry.uuid(), false, onlyOrphans.contains(entry.uuid()), operation);
+                    refresher.forget(entry.namespace());
+                }
             }
-        }
+        });
+        var _ = deleter.finishAll(); // Removes the tasks of the dropped collections.
         return new BsonDocument();
     }
 }

@@ -29,11 +29,11 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -61,7 +61,7 @@ public final class PlacementRefresher {
     private final ConfigLink config;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Clock clock;
-    private final LongSupplier orphanDelayMillis;
+    private final Supplier<OptionalLong> orphanDelayMillis;
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, KnownPlacement> known = new ConcurrentHashMap<>();
@@ -70,14 +70,14 @@ public final class PlacementRefresher {
     private final List<ReentrantLock> locks =
             Stream.generate(ReentrantLock::new).limit(LOCKS).toList();
 
-    /** @param orphanDelayMillis how long documents stay that a move left behind, for cursors that still read them */
+    /** @param orphanDelayMillis how long orphaned documents stay, or empty for as long as the snapshot history needs them */
     public PlacementRefresher(
             Snapshots snapshots,
             AtomicWrite atomicWrite,
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Clock clock,
-            LongSupplier orphanDelayMillis,
+            Supplier<OptionalLong> orphanDelayMillis,
             RefreshCounters counters) {
         this.snapshots = snapshots;
         this.atomicWrite = atomicWrite;
@@ -385,9 +385,12 @@ public final class PlacementRefresher {
                 }
                 evaluation.put(MoveRows.DONATIONS, MigrationDonorState.GIVEN.applyTo(row));
                 evaluation.disown(namespace, MoveRows.documents(row));
+                OptionalLong delay = orphanDelayMillis.get();
                 evaluation.put(
                         MoveRows.RANGE_DELETIONS,
-                        MoveRows.rangeDeletion(row, clock.wallMillis() + orphanDelayMillis.getAsLong()));
+                        delay.isPresent()
+                                ? MoveRows.rangeDeletion(row, clock.wallMillis() + delay.getAsLong())
+                                : RetainedOrphans.task(row, evaluation.snapshot(), clock.wallMillis()));
                 left = left.release(range);
             }
             return left;

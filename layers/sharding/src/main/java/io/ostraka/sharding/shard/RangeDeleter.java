@@ -35,6 +35,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Consumer;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
@@ -114,8 +115,10 @@ public final class RangeDeleter {
     }
 
     private void round() {
+        long historyStart = historyStart();
         for (BsonDocument row : rows()) {
-            if (row.getDateTime("notBefore").getValue() <= clock.wallMillis()) {
+            if (row.getDateTime("notBefore").getValue() <= clock.wallMillis()
+                    && !RetainedOrphans.areNeeded(row, historyStart)) {
                 try {
                     clean(row, true);
                 } catch (CommandException notNow) {
@@ -124,6 +127,12 @@ public final class RangeDeleter {
                     LOG.debug("{} is cleaned up later: {}", MoveRows.range(row), notNow.getMessage());
                 }
             }
+        }
+    }
+
+    private long historyStart() {
+        try (Snapshot snapshot = snapshots.open()) {
+            return snapshot.historyStart();
         }
     }
 
@@ -177,6 +186,29 @@ public final class RangeDeleter {
     public int finishAll() {
         rows().forEach(this::cleanNow);
         return pending();
+    }
+
+    /**
+     * Cleans up a drained shard, except for the collections that hold only retained orphans. Deleting those would make the
+     * drain wait for all migrations of the snapshot history, so the shard's removal drops them instead.
+     *
+     * @param withRest receives those collections while no deletion runs
+     * @return the number of other ranges that are still not clean
+     */
+    long finishDrain(Consumer<Set<UUID>> withRest) {
+        cleaning.lock();
+        try {
+            Set<UUID> rest;
+            try (Snapshot snapshot = snapshots.open()) {
+                rest = RetainedOrphans.wholeCollections(snapshot);
+            }
+            Predicate<BsonDocument> meant = row -> !rest.contains(MoveRows.uuid(row));
+            rows().stream().filter(meant).forEach(this::cleanNow);
+            withRest.accept(rest);
+            return rows().stream().filter(meant).count();
+        } finally {
+            cleaning.unlock();
+        }
     }
 
     private void cleanNow(BsonDocument row) {
@@ -316,10 +348,7 @@ public final class RangeDeleter {
         if (!orphans.canPurge()) {
             return Optional.empty();
         }
-        long start;
-        try (Snapshot now = snapshots.open()) {
-            start = now.historyStart();
-        }
+        long start = historyStart();
         try (Snapshot oldest = snapshots.at(start).orElse(null)) {
             return Optional.of(start).filter(_ -> oldest != null && isAbandoned(oldest, task));
         } catch (CommandException e) {

@@ -73,7 +73,6 @@ final class Cluster implements AutoCloseable {
 
     /** Sets the parameters that a member forgets when it restarts. */
     void configure(MemberProcess member) {
-        member.member().parameters().setOrphanDelayMillis(setup.cleanup().orphanDelaySeconds() * 1_000L);
         if (setup.ingestsSmallRanges()) {
             member.member().engine().files().setMinTableBytes(0);
         }
@@ -81,8 +80,8 @@ final class Cluster implements AutoCloseable {
                 member.address(),
                 "admin",
                 json(
-                        "{setParameter: 1, maxConcurrentMigrations: 4, ttlMonitorSleepSecs: 1, minSnapshotHistoryWindowInSeconds: %d}",
-                        setup.cleanup().historySeconds()));
+                        "{setParameter: 1, maxConcurrentMigrations: 4, ttlMonitorSleepSecs: 1, orphanCleanupDelaySecs: %d, minSnapshotHistoryWindowInSeconds: %d}",
+                        setup.cleanup().orphanDelaySeconds(), setup.cleanup().historySeconds()));
     }
 
     /** Returns the names of the current shards. */

@@ -36,7 +36,7 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         }
     }
 
-    /** Orphans are purged without undo records only if their delay exceeds the snapshot history. */
+    /** Orphans are purged without undo records only if their delay exceeds the snapshot history, or is -1 and follows it. */
     record Cleanup(int orphanDelaySeconds, int historySeconds) {}
 
     /** One seed in eight runs on real replica sets, which takes many times longer. */
@@ -49,7 +49,7 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         int size = random.nextInt(10);
         Scale scale = size < 6 ? Scale.SMALL : size < 8 ? Scale.MEDIUM : Scale.LARGE;
         List<Cleanup> cleanups = List.of(
-                new Cleanup(0, 300), new Cleanup(0, 0), new Cleanup(2, 1), new Cleanup(members == 0 ? 40 : 1, 30));
+                new Cleanup(0, 300), new Cleanup(0, 0), new Cleanup(-1, 1), new Cleanup(members == 0 ? 40 : 1, 30));
         return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(4) > 0);
     }
 

@@ -6,7 +6,6 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
-import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
 import java.io.IOException;
 import java.lang.reflect.Field;
@@ -111,7 +110,6 @@ class ReferenceTablesTest {
         member.put("maxConcurrentMigrations", new Parameter("1 to 4", true));
         member.put("logLevel", new Parameter(0, true));
         member.put("rocksdbOptions", new Parameter("", false));
-        member.put("orphanCleanupDelaySecs", new Parameter(MemberProcess.Settings.ORPHAN_DELAY_MILLIS / 1_000, true));
         member.put("startupVerificationMegabytes", new Parameter(StorageLimits.DEFAULT.verifyBytes() >> 20, false));
         Map<String, Parameter> all = new TreeMap<>(router);
         all.putAll(member);

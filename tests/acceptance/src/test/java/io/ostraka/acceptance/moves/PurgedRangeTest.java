@@ -12,9 +12,9 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
-import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -41,8 +41,8 @@ class PurgedRangeTest {
 
     @Test
     void leavesNoUndoRecordsLogsEachDeleteAndLetsTheRangeReturn(@TempDir Path directory) {
-        try (ClusterByHand cluster =
-                new ClusterByHand(directory, 1, Balancer.Limits.DEFAULT, MemberProcess.Settings.ORPHAN_DELAY_MILLIS)) {
+        try (ClusterByHand cluster = new ClusterByHand(
+                directory, 1, Balancer.Limits.DEFAULT, Duration.ofHours(1).toMillis())) {
             cluster.shard("a", 1);
             Member member = cluster.processes("a").getFirst().member();
             try (MongoClient client = cluster.client();

@@ -19,7 +19,7 @@ class RenamedOrphansTest {
     @Test
     void areCleanedUpUnderTheNewName(@TempDir Path folder) {
         try (ClusterByHand cluster =
-                new ClusterByHand(folder, 1, Balancer.Limits.DEFAULT, MemberProcess.Settings.ORPHAN_DELAY_MILLIS)) {
+                new ClusterByHand(folder, 1, Balancer.Limits.DEFAULT, MemberProcess.Settings.DEFAULT_ORPHAN_DELAY)) {
             cluster.shard("a", 1);
             cluster.shard("b", 1);
             try (MongoClient client = cluster.client()) {

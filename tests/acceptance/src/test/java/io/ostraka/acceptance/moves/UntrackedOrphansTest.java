@@ -23,7 +23,7 @@ class UntrackedOrphansTest {
     @Test
     void orphansDoNotReturnWhenTheirDatabaseMoves(@TempDir Path directory) {
         try (ClusterByHand cluster =
-                new ClusterByHand(directory, 1, Balancer.Limits.DEFAULT, MemberProcess.Settings.ORPHAN_DELAY_MILLIS)) {
+                new ClusterByHand(directory, 1, Balancer.Limits.DEFAULT, MemberProcess.Settings.DEFAULT_ORPHAN_DELAY)) {
             cluster.shard("old", 1);
             cluster.shard("new", 1);
             try (MongoClient client = cluster.client();

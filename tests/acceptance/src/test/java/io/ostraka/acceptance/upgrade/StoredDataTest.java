@@ -17,6 +17,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.RawValues;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
@@ -62,8 +63,12 @@ class StoredDataTest {
             admin.run("{shardCollection: 'old.before', key: {k: 'hashed'}}");
             assertThat(admin.row("old.before")).doesNotContainKey("hashVersion");
             assertThat(directory.resolve("config/ostraka.stamp")).content().contains("format=1");
+            assertRetention(cluster, 300, 900);
+            assertThat(admin.refusal("{setClusterParameter: {snapshotHistory: {windowSeconds: 60}}}"))
+                    .isEqualTo(ErrorCode.INCOMPATIBLE_SERVER_VERSION.number());
 
             admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+            assertRetention(cluster, 3_600, 3_600);
             admin.run("{shardCollection: 'old.indexed', key: {k: 'hashed'}}");
             admin.run("{shardCollection: 'old.after', key: {k: 'hashed'}, numInitialChunks: 1}");
             MongoCollection<Document> after = client.getDatabase("old").getCollection("after");
@@ -88,6 +93,15 @@ class StoredDataTest {
             new Admin(client).run("{reshardCollection: 'old.sharded', key: {k: 'hashed', _id: 1}}");
             Format1Data.assertDocumentKeys(client.getDatabase("old").getCollection("sharded"));
             assertThat(new Admin(client).row("old.sharded")).containsEntry("hashVersion", 3);
+        }
+    }
+
+    private static void assertRetention(EmbeddedCluster cluster, long historySeconds, long orphanSeconds) {
+        try (MongoClient shard = MongoClients.create(cluster.shardConnectionString(0))) {
+            assertThat(new Admin(shard)
+                            .run("{getParameter: 1, minSnapshotHistoryWindowInSeconds: 1, orphanCleanupDelaySecs: 1}"))
+                    .containsEntry("minSnapshotHistoryWindowInSeconds", historySeconds)
+                    .containsEntry("orphanCleanupDelaySecs", orphanSeconds);
         }
     }
 

@@ -9,20 +9,25 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.StoredRules;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 
 /** The commands for query settings, cluster parameters and the feature compatibility version. */
 public final class ClusterSettingsCommands {
     private final Consumer<Operation> formatUpgrade;
+    private final IntSupplier format;
     private final StoredRules rules;
 
-    public ClusterSettingsCommands(StoredRules rules, Consumer<Operation> formatUpgrade) {
+    public ClusterSettingsCommands(StoredRules rules, IntSupplier format, Consumer<Operation> formatUpgrade) {
         this.rules = rules;
+        this.format = format;
         this.formatUpgrade = formatUpgrade;
     }
 
@@ -47,7 +52,7 @@ public final class ClusterSettingsCommands {
                         .handle((wanted, operation) -> change(now -> now.with(wanted), operation))),
                 primaryOnly.apply(AdminSpecs.SET_CLUSTER_PARAMETER
                         .withParser(ClusterParameters::parse)
-                        .handle((parameter, operation) -> change(now -> now.with(parameter), operation))),
+                        .handle(this::setParameter)),
                 AdminSpecs.GET_CLUSTER_PARAMETER
                         .withParser(fields -> fields.own())
                         .handle((names, _) -> rules.all().shown(names)),
@@ -55,6 +60,16 @@ public final class ClusterSettingsCommands {
                         .withParser(fields ->
                                 fields.requiredValue("global").asBoolean().getValue())
                         .handle((blocked, operation) -> change(now -> now.blocking(blocked), operation))));
+    }
+
+    private BsonDocument setParameter(BsonDocument parameter, Operation operation) {
+        if (parameter.containsKey(ClusterParameters.SNAPSHOT_HISTORY)
+                && !DataFormat.LONG_HISTORY.isAllowedIn(format.getAsInt())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Cluster parameter %s needs data format %d. Upgrade all members, then run setFeatureCompatibilityVersion.",
+                    ClusterParameters.SNAPSHOT_HISTORY, DataFormat.LONG_HISTORY.since());
+        }
+        return change(now -> now.with(parameter), operation);
     }
 
     private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {

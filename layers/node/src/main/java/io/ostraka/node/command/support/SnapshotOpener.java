@@ -515,7 +515,7 @@ public final class SnapshotOpener {
         return snapshots
                 .at(time)
                 .orElseThrow(() -> SNAPSHOT_TOO_OLD.because(
-                        "Read timestamp (%d, %d) is older than the oldest available timestamp. Start a new snapshot, or raise minSnapshotHistoryWindowInSeconds.",
+                        "Read timestamp (%d, %d) is older than the oldest available timestamp. Start a new snapshot, or keep a longer history with the cluster parameter snapshotHistory.",
                         time >>> 32, time & 0xFFFFFFFFL));
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.services;
 
+import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -63,6 +64,15 @@ public final class ShardingSettings {
     /** Whether shards split chunks that outgrow the chunk size by themselves. */
     public boolean autosplit() {
         return isOn("autosplit", "enabled", true);
+    }
+
+    /** Returns the value of the cluster parameter {@code snapshotHistory}. */
+    public BsonDocument snapshotHistory() {
+        return store.get(ClusterCatalog.SETTINGS, new BsonString(ClusterRules.ID))
+                .map(ClusterRules::of)
+                .orElse(ClusterRules.NONE)
+                .parameters()
+                .snapshotHistory();
     }
 
     /** Whether chunks that hold little are merged. */

@@ -1,0 +1,142 @@
+package io.ostraka.node.member;
+
+import io.ostraka.command.admin.Parameters.Parameter;
+import io.ostraka.core.file.Volume;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.node.apply.HistoryLimits;
+import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.disk.HistoryBudget;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.directory.DiskMonitor;
+import java.util.List;
+import java.util.OptionalLong;
+import java.util.function.Function;
+import java.util.function.IntSupplier;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/**
+ * Chooses how long a member keeps its snapshot history and its orphaned documents; see decision 100. The member's own
+ * parameter comes first, then the cluster's, then the default. Thread-safe.
+ */
+@NullMarked
+public final class HistoryRetention {
+    /** The value of a member's parameter that has not been set. */
+    public static final long UNSET = -1;
+
+    private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
+    private static final long DEFAULT_WINDOW_SECONDS = 3_600;
+
+    /** The default before data format 9, and MongoDB's. */
+    private static final long FIXED_ORPHAN_DELAY_MILLIS = 900_000;
+
+    private final StateMachine machine;
+    private final Snapshots snapshots;
+    private final DiskMonitor monitor;
+    private final IntSupplier format;
+    private final Supplier<OptionalLong> clusterWindowSeconds;
+    private final HistoryBudget budget;
+    private volatile LongSupplier diskBytes;
+    private volatile Function<Snapshot, List<HistoryBudget.Orphans>> orphans = _ -> List.of();
+    private volatile long ownWindowSeconds = UNSET;
+    private volatile long ownOrphanDelayMillis = UNSET;
+    private boolean limited;
+
+    HistoryRetention(
+            Engine engine,
+            StateMachine machine,
+            Snapshots snapshots,
+            DiskMonitor monitor,
+            IntSupplier format,
+            Supplier<OptionalLong> clusterWindowSeconds) {
+        this.machine = machine;
+        this.snapshots = snapshots;
+        this.monitor = monitor;
+        this.format = format;
+        this.clusterWindowSeconds = clusterWindowSeconds;
+        budget = new HistoryBudget(engine);
+        diskBytes = () -> Volume.of(engine.files().directory()).totalBytes();
+    }
+
+    /** Sets the source of the orphaned documents that wait for the history. */
+    public void countOrphansWith(Function<Snapshot, List<HistoryBudget.Orphans>> source) {
+        orphans = source;
+    }
+
+    /** Lets tests with little data reach the history's share of the disk. */
+    public void setDiskBytes(long bytes) {
+        diskBytes = () -> bytes;
+    }
+
+    /** Fixes the orphan delay, unless the value is {@link #UNSET}. */
+    public void setOrphanDelayMillis(long millis) {
+        ownOrphanDelayMillis = millis;
+    }
+
+    /** Returns how long orphaned documents stay after a migration, or empty if they stay until the history has passed it. */
+    public OptionalLong orphanDelayMillis() {
+        long own = ownOrphanDelayMillis;
+        if (own != UNSET) {
+            return OptionalLong.of(own);
+        }
+        return hasLongHistory() ? OptionalLong.empty() : OptionalLong.of(FIXED_ORPHAN_DELAY_MILLIS);
+    }
+
+    public List<Parameter> parameters() {
+        return List.of(
+                Parameter.override(
+                        "minSnapshotHistoryWindowInSeconds",
+                        this::windowSeconds,
+                        seconds -> ownWindowSeconds = seconds),
+                Parameter.override(
+                        "orphanCleanupDelaySecs",
+                        () -> orphanDelayMillis().orElseGet(() -> windowSeconds() * 1_000) / 1_000,
+                        seconds -> setOrphanDelayMillis(seconds == UNSET ? UNSET : seconds * 1_000)));
+    }
+
+    /** Returns the limits for the next expiry. Only the default window yields to the history's share of the disk. */
+    synchronized HistoryLimits limits(long neededFrom, boolean diskLow) {
+        OptionalLong configured = configuredWindowSeconds();
+        long affordableFrom = configured.isEmpty() && hasLongHistory() ? affordableFrom() : 0;
+        if (affordableFrom != 0 && !limited) {
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_009_730,
+                    "Shortening the snapshot history to save disk space, but not below {seconds} seconds. The cluster parameter snapshotHistory sets a fixed length",
+                    HistoryLimits.BASE_WINDOW_SECONDS);
+        }
+        limited = affordableFrom != 0;
+        return HistoryLimits.of(configured.orElseGet(this::defaultWindowSeconds), affordableFrom, neededFrom, diskLow);
+    }
+
+    private long affordableFrom() {
+        long allowance =
+                HistoryBudget.allowance(diskBytes.getAsLong(), monitor.status().spareBytes());
+        try (Snapshot snapshot = snapshots.open()) {
+            return budget.affordableFrom(snapshot, machine.retainedDrops(), orphans.apply(snapshot), allowance);
+        }
+    }
+
+    private long windowSeconds() {
+        return configuredWindowSeconds().orElseGet(this::defaultWindowSeconds);
+    }
+
+    private OptionalLong configuredWindowSeconds() {
+        long own = ownWindowSeconds;
+        return own == UNSET ? clusterWindowSeconds.get() : OptionalLong.of(own);
+    }
+
+    private long defaultWindowSeconds() {
+        return hasLongHistory() ? DEFAULT_WINDOW_SECONDS : HistoryLimits.BASE_WINDOW_SECONDS;
+    }
+
+    private boolean hasLongHistory() {
+        return DataFormat.LONG_HISTORY.isAllowedIn(format.getAsInt());
+    }
+}
