@@ -129,6 +129,14 @@ class HistoryWindowTest {
             move(db, "drained", "shard0");
             move(db, "drained", "shard1");
             move(db, "drained", "shard0");
+            // The returning range has deleted its orphans with undo records.
+            donor.engine().flush();
+            assertThat(cluster.direct("shard1", "admin")
+                            .run("{serverStatus: 1}")
+                            .getDocument("rocksdb")
+                            .getInt64("historyBytes")
+                            .getValue())
+                    .isGreaterThan(ORDERS * 500L);
             long deleted = deletedOrphans(cluster, "shard1");
             Awaiting.await(() -> db.admin("{removeShard: 'shard1'}")
                     .getString("state")

@@ -10,6 +10,7 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
+import io.ostraka.storage.undo.UndoRecords;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.function.Supplier;
@@ -88,6 +89,14 @@ public final class MemberSections {
         }
     }
 
+    /** RocksDB's estimate for a whole family omits files that overlap, and includes expired records. */
+    private static long historyBytes(Member member) {
+        try (Snapshot now = member.snapshot()) {
+            return member.engine()
+                    .estimatedBytes(Family.UNDO, UndoRecords.start(now.historyStart()), UndoRecords.start(-1));
+        }
+    }
+
     private static BsonDocument engine() {
         return new BsonDocument("name", new BsonString("rocksdb"))
                 .append("supportsCommittedReads", BsonBoolean.TRUE)
@@ -131,7 +140,7 @@ public final class MemberSections {
                 .append("oplogBytes", new BsonInt64(member.engine().estimatedBytes(Family.OPLOG)))
                 .append("openViews", new BsonInt32(member.engine().openViews()))
                 .append("retainedSnapshots", new BsonInt32(member.transactions().openCount()))
-                .append("historyBytes", new BsonInt64(member.engine().estimatedBytes(Family.UNDO)));
+                .append("historyBytes", new BsonInt64(historyBytes(member)));
         engine.statistics().forEach((name, value) -> section.append(name, new BsonInt64(value)));
         return section;
     }
