@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import com.mongodb.client.ClientSession;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import org.bson.BsonDocument;
@@ -259,6 +260,58 @@ class LineUndoTest {
                         .exitsWith(1))
                 .contains("also wrote after --until");
         assertThat(db.contents("c")).hasSize(3);
+    }
+
+    @Test
+    void keepsATransactionThatADropWaitedFor() throws InterruptedException {
+        fill(3);
+        try (ClientSession session = db.client().startSession()) {
+            session.startTransaction();
+            db.collection("c").insertOne(session, BsonDocument.parse("{_id: 100, tenant: 0}"));
+            Thread drop = Thread.ofVirtual().start(() -> db.run("{drop: 'c'}"));
+            assertThat(drop.join(Duration.ofSeconds(1))).isFalse();
+            session.commitTransaction();
+            drop.join();
+        }
+
+        apply(line("drop DB.c")).succeeds();
+        assertThat(db.contents("c")).hasSize(4);
+    }
+
+    @Test
+    void keepsALaterWriteThatStoredTheSameVersion() {
+        fill(3);
+        db.update("c", "{}", "{$set: {price: -1}}");
+        db.updateOne("c", "{_id: 1}", "{$set: {price: 7}}");
+        db.updateOne("c", "{_id: 1}", "{$set: {price: -1}}");
+
+        apply(line("update DB.c, 3 documents")).exitsWith(3);
+        assertThat(db.contents("c", "{price: -1}")).hasSize(1);
+    }
+
+    @Test
+    void keepsTheOutputOfAnAggregationBetweenSingleWrites() {
+        db.insert("c", "{_id: 0, age: 'old'}, {_id: 1, age: 'old'}");
+        db.insert("source", "{_id: 0, age: 'new'}, {_id: 1, age: 'new'}");
+        since = db.now();
+        db.updateOne("c", "{_id: 0}", "{$set: {bad: true}}");
+        db.run("{aggregate: 'source', pipeline: [{$out: 'c'}], cursor: {}}");
+        db.updateOne("c", "{_id: 1}", "{$set: {bad: true}}");
+
+        apply(line("update DB.c")).exitsWith(3);
+        assertThat(db.contents("c", "{age: 'old'}")).isEmpty();
+    }
+
+    @Test
+    void keepsANewCollectionWithTheNameOfARenamedOne() {
+        db.insert("c", "{_id: 0}, {_id: 1}");
+        since = db.now();
+        db.delete("c", "{}");
+        db.admin("{renameCollection: 'DB.c', to: 'DB.archive'}");
+        db.insert("c", "{_id: 100}");
+
+        assertThat(apply(line("delete DB.c")).exitsWith(1)).contains("renamed");
+        assertThat(db.contents("c")).hasSize(1);
     }
 
     @Test
