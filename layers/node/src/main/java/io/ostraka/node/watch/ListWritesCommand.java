@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Snapshot;
@@ -40,6 +41,7 @@ public final class ListWritesCommand extends DeclaredCommand<ListWritesRequest> 
 
     @Override
     public RawDocument run(ListWritesRequest request, Operation operation) {
+        request.revealed().flatMap(snapshots.catalog()::find).ifPresent(CollectionEntry::checkIsCollection);
         request.period().ifPresent(period -> {
             reach.accept(period.through(), operation);
             PreparedReads.await(snapshots, period.through().getValue(), ReadScope.of(request::concerns), operation);

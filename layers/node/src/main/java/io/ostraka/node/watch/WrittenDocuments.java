@@ -30,6 +30,7 @@ final class WrittenDocuments implements WritePage {
         }
         RawBuilder write = new RawBuilder()
                 .put("op", ChangeEvents.typeOfWrite(header))
+                .put("uuid", new BsonBinary(header.collection().orElseThrow()))
                 .put("time", new BsonTimestamp(row.time()))
                 .put("step", entry.step())
                 .put("number", row.number())

@@ -79,6 +79,7 @@ final class ListWritesOnCluster extends DeclaredCommand<ListWritesRequest> {
                 asked.after(),
                 Collections.min(
                         List.of(asked.through(), services.gather().times().next())));
+        rejectView(request, period.through(), operation);
         Map<ShardId, RawDocument> unfinished = unfinished(request, operation);
         List<ShardRequest> requests = unfinished.entrySet().stream()
                 .limit(SHARDS_AT_ONCE)
@@ -111,6 +112,16 @@ final class ListWritesOnCluster extends DeclaredCommand<ListWritesRequest> {
             reply.close();
         }
         return reply.build();
+    }
+
+    /** Only the primary shard knows a view, and this page may not come from it. It is asked for an empty period. */
+    private void rejectView(ListWritesRequest request, BsonTimestamp time, Operation operation) {
+        RawDocument empty = request.with(Optional.of(new ListWritesRequest.Period(time, time)), Optional.empty())
+                .toRaw();
+        request.revealed()
+                .flatMap(_ -> services.cache().database(request.database(), operation))
+                .ifPresent(database -> services.gather()
+                        .replies(request.database(), List.of(ShardRequest.read(database.primary(), empty)), operation));
     }
 
     private static RawCursor field(RawDocument page, String name) {

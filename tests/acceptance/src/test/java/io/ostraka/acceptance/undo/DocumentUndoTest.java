@@ -114,11 +114,13 @@ class DocumentUndoTest {
     }
 
     @Test
-    void largerInsertsDoNotHideADeleteInTheListing() {
-        for (int i = 0; i < 21; i++) {
-            db.insert("c" + i, "{_id: 1}, {_id: 2}");
-        }
+    void largerWritesDoNotHideADeleteInTheListing() {
+        db.insert("c0", "{_id: 1}");
         db.delete("c0", "{_id: 1}");
+        for (int i = 0; i < 11; i++) {
+            db.insert("jobs", "{_id: 1}, {_id: 2}");
+            db.delete("jobs", "{}");
+        }
 
         assertThat(new UndoRun(uri, "--ns", db.name())
                         .with("--since", Instant.now().minusSeconds(60))

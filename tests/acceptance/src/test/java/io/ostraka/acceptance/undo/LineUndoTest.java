@@ -4,11 +4,14 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
@@ -243,7 +246,7 @@ class LineUndoTest {
         }
 
         String listing = scope.with("--since", since).succeeds();
-        assertThat(listing).contains("1,580 older operations and smaller writes are omitted");
+        assertThat(listing).contains("1,590 older operations and smaller writes are omitted");
         apply(ListedLine.only(listing, "update")).succeeds();
         assertThat(db.contents("c")).isEqualTo(before);
     }
@@ -262,31 +265,47 @@ class LineUndoTest {
         assertThat(db.contents("c")).hasSize(3);
     }
 
-    @Test
-    void keepsATransactionThatADropWaitedFor() throws InterruptedException {
-        fill(3);
+    @ParameterizedTest
+    @ValueSource(strings = {"drop", "dropDatabase"})
+    void restoresATransactionThatADropWaitedFor(String operation) {
+        fill(4);
+        Database config = new Database(db.client(), "config");
         try (ClientSession session = db.client().startSession()) {
             session.startTransaction();
             db.collection("c").insertOne(session, BsonDocument.parse("{_id: 100, tenant: 0}"));
-            Thread drop = Thread.ofVirtual().start(() -> db.run("{drop: 'c'}"));
-            assertThat(drop.join(Duration.ofSeconds(1))).isFalse();
+            db.collection("c").deleteOne(session, BsonDocument.parse("{_id: 0, tenant: 0}"));
+            db.collection("c").updateOne(session, BsonDocument.parse("{_id: 1, tenant: 3}"), Updates.set("tenant", 4));
+            CompletableFuture<BsonDocument> drop = CompletableFuture.supplyAsync(
+                    () -> db.run(operation.equals("drop") ? "{drop: 'c'}" : "{dropDatabase: 1}"),
+                    Thread::startVirtualThread);
+            Awaiting.await(
+                    () -> config.collection("coordinators").countDocuments(Filters.regex("_id.ns", db.name())) > 0);
             session.commitTransaction();
             drop.join();
         }
 
-        apply(line("drop DB.c")).succeeds();
-        assertThat(db.contents("c")).hasSize(4);
+        apply(line(operation + " DB")).succeeds();
+        assertThat(db.collection("c")
+                        .find()
+                        .map(each -> each.getInt32("_id").getValue() + ":"
+                                + each.getInt32("tenant").getValue()))
+                .containsExactlyInAnyOrder("1:4", "2:6", "3:0", "100:0");
     }
 
     @Test
-    void keepsALaterWriteThatStoredTheSameVersion() {
+    void aViewDoesNotRevealTheCollectionThatHadItsName() {
         fill(3);
-        db.update("c", "{}", "{$set: {price: -1}}");
-        db.updateOne("c", "{_id: 1}", "{$set: {price: 7}}");
-        db.updateOne("c", "{_id: 1}", "{$set: {price: -1}}");
+        db.update("c", "{}", "{$set: {secret: 1}}");
+        db.admin("{renameCollection: 'DB.c', to: 'DB.hidden'}");
+        db.run("{create: 'c', viewOn: 'hidden', pipeline: [{$project: {tenant: 1}}]}");
 
-        apply(line("update DB.c, 3 documents")).exitsWith(3);
-        assertThat(db.contents("c", "{price: -1}")).hasSize(1);
+        for (String arguments :
+                List.of("documents: true", "filter: {secret: 1}", "documents: true, resume: {shard1: {}}")) {
+            BsonDocument command = BsonDocument.parse("{listWrites: 'c', " + arguments + "}")
+                    .append("after", since)
+                    .append("through", db.now());
+            assertThatThrownBy(() -> db.run(command)).hasMessageContaining("CommandNotSupportedOnView");
+        }
     }
 
     @Test
@@ -298,7 +317,7 @@ class LineUndoTest {
         db.run("{aggregate: 'source', pipeline: [{$out: 'c'}], cursor: {}}");
         db.updateOne("c", "{_id: 1}", "{$set: {bad: true}}");
 
-        apply(line("update DB.c")).exitsWith(3);
+        assertThat(apply(line("update DB.c")).exitsWith(1)).contains("was replaced or created again between");
         assertThat(db.contents("c", "{age: 'old'}")).isEmpty();
     }
 

@@ -126,7 +126,8 @@ final class UndoOptions {
     @Option(
             names = "--dir",
             paramLabel = "DIR",
-            description = "Save the documents here (default: undo-ID in the current directory, or else in a private temporary one).")
+            description =
+                    "Save the documents here (default: undo-ID in the current directory, or else in a private temporary one).")
     @Nullable
     Path directory;
 

@@ -53,8 +53,8 @@ sealed interface Line {
         if (!summary.containsKey("count")) {
             String source = text(summary, "ns");
             boolean dropsTarget = flag(summary, "dropTarget");
-            if (dropsTarget && !Catalog.isUserNamespace(source)) {
-                return new Ddl(Selector.OUT, text(summary, "to"), "", false, first, last);
+            if (summary.containsKey("to") && !Catalog.isUserNamespace(source)) {
+                return new Ddl(dropsTarget ? Selector.OUT : "create", text(summary, "to"), "", false, first, last);
             }
             return new Ddl(operation, source, text(summary, "to"), dropsTarget, first, last);
         }

@@ -8,12 +8,12 @@ import java.util.Queue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Keeps the list short without waiting for its end. Of each kind, a line is shown if it is among the largest so far, so the list
+ * Keeps the list short without waiting for its end. Of each collection and kind, a line is shown if it is among the largest so far, so the list
  * has the newest lines and the largest ones. Not thread-safe.
  */
 @NullMarked
 final class LineLimit {
-    static final int OF_EACH_KIND = 20;
+    static final int OF_EACH_KIND = 10;
 
     private final Map<List<String>, Queue<Long>> largest = new HashMap<>();
     private long admitted;
@@ -36,8 +36,8 @@ final class LineLimit {
 
     private static List<String> kindOf(Line line) {
         return switch (line) {
-            case Line.Writes writes -> writes.kinds();
-            case Line.Ddl ddl -> List.of(ddl.operation());
+            case Line.Writes writes -> List.of(line.name(), String.join("+", writes.kinds()));
+            case Line.Ddl ddl -> List.of(line.name(), ddl.operation());
         };
     }
 

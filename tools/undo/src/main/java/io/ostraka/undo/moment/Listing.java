@@ -49,8 +49,9 @@ public record Listing(Deployment deployment, Scope scope, Output output) {
                 .flatMap(source -> archived(source, timeline.oplogStart(), end))
                 .filter(limit::admit)
                 .forEach(line -> output.result(describe(line, timeline, backup)));
+        boolean truncated = timeline.oplogStart().compareTo(start) > 0;
         if (limit.admitted() == 0) {
-            output.result("  None. --since looks further back.");
+            output.result(truncated ? "  None." : "  None. --since looks further back.");
         }
         if (limit.omitted() > 0) {
             output.result(String.format(
@@ -58,9 +59,9 @@ public record Listing(Deployment deployment, Scope scope, Output output) {
                     "%,d older operations and smaller writes are omitted. Narrow the scope, or use --since and --until.",
                     limit.omitted()));
         }
-        if (timeline.oplogStart().compareTo(start) > 0) {
+        if (truncated) {
             output.result("Earlier writes are missing, because the oplog starts at "
-                    + deployment.describe(timeline.oplogStart()) + ".");
+                    + deployment.describe(timeline.oplogStart()) + ". --time and --until work without it.");
         }
         oplog.removalsAfter(scope.names().getFirst(), start).forEach(output::result);
     }

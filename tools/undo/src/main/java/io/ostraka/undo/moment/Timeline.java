@@ -7,8 +7,10 @@ import io.ostraka.undo.source.Oplog;
 import io.ostraka.undo.source.Scope;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -82,6 +84,8 @@ final class Timeline {
     /** Returns empty if the slice must be chosen again. */
     private Optional<List<Line>> read(Period slice) {
         List<Line> parts = new ArrayList<>();
+        // A rename or a dropDatabase can concern several names.
+        Set<Line> operations = new HashSet<>();
         long examined = 0;
         try {
             for (String name : requestedNames()) {
@@ -90,7 +94,7 @@ final class Timeline {
                     if (parts.size() == MAX_PARTS && span > FIRST_SPAN) {
                         throw new SliceTooLargeException();
                     }
-                    if (isInScope(part) && !(part instanceof Line.Ddl && parts.contains(part))) {
+                    if (isInScope(part) && (!(part instanceof Line.Ddl) || operations.add(part))) {
                         parts.add(part);
                     }
                 });

@@ -10,7 +10,6 @@ import java.io.ByteArrayOutputStream;
 import java.nio.ByteBuffer;
 import java.util.List;
 import java.util.Objects;
-import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
@@ -36,26 +35,6 @@ public final class Identity {
 
     public static RawDocument idDocument(RawDocument document) {
         return new RawBuilder().value("_id", value(ID, document)).build();
-    }
-
-    /** Turns the dotted names of a change event's document key into nested fields, as in the document. */
-    static RawDocument ofDocumentKey(RawDocument key) {
-        RawBuilder document = new RawBuilder();
-        BsonDocument nested = new BsonDocument();
-        for (RawCursor field = key.cursor(); field.next(); ) {
-            List<String> path = List.of(field.name().split("[.]", -1));
-            if (path.size() == 1) {
-                document.element(field);
-            } else if (!path.getFirst().equals("_id")) {
-                BsonDocument parent = nested;
-                for (String name : path.subList(0, path.size() - 1)) {
-                    parent = parent.computeIfAbsent(name, _ -> new BsonDocument())
-                            .asDocument();
-                }
-                parent.put(path.getLast(), field.value());
-            }
-        }
-        return document.elements(RawDocument.of(nested)).build();
     }
 
     public ByteBuffer id(RawDocument document) {

@@ -1,12 +1,13 @@
 package io.ostraka.undo.plan;
 
-import io.ostraka.core.bson.RawCursor;
+import static io.ostraka.undo.source.LoggedWrite.ORDER_BYTES;
+
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.operation.WriteId;
 import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.undo.file.RecordFile;
 import io.ostraka.undo.file.Sorter;
 import io.ostraka.undo.source.CollectionInfo;
+import io.ostraka.undo.source.LoggedWrite;
 import io.ostraka.undo.source.Selector;
 import io.ostraka.undo.source.State;
 import java.nio.ByteBuffer;
@@ -14,15 +15,16 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.bson.BsonBinary;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -31,11 +33,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WriteReverser implements AutoCloseable {
-    private static final String UNKNOWN = "its previous version was not found under the shard key in its oplog entry";
+    private static final String UNKNOWN = "its shard key changed during the period";
     private static final int MAX_LOOKUPS = 1_000;
     private static final int MAX_LOOKUP_BYTES = 1 << 20;
-    /** The time, step and number that follow the {@code _id} in a sort key. */
-    private static final int ORDER_BYTES = Long.BYTES + 2 * Integer.BYTES;
 
     /**
      * What is reversed.
@@ -64,8 +64,8 @@ public final class WriteReverser implements AutoCloseable {
 
     private final Sorter sorter;
     private final Map<ByteBuffer, Written> held = new LinkedHashMap<>();
+    private final Set<BsonValue> selectedUuids = new HashSet<>();
     private long heldBytes;
-    private long selected;
 
     public WriteReverser(Request request, Path scratch, Meter meter) {
         this.request = request;
@@ -75,43 +75,31 @@ public final class WriteReverser implements AutoCloseable {
         sorter = new Sorter(scratch.resolve("writes"));
     }
 
-    /** Takes a write of {@code listWrites}, in any order. */
-    public void add(RawDocument write) {
-        RawDocument key = Identity.ofDocumentKey(field(write, "documentKey").document());
-        byte[] document = Optional.ofNullable(write.find("document"))
-                .map(found -> found.document().toByteArray())
-                .orElseGet(() -> new byte[0]);
-        String kind = field(write, "op").string();
-        boolean isSelected = request.selector()
-                .selects(
-                        kind,
-                        write.get("writeId") instanceof BsonBinary id
-                                ? Optional.of(WriteId.of(id.getData()))
-                                : Optional.empty());
-        selected += isSelected ? 1 : 0;
+    /** Takes the writes in any order. */
+    public void add(LoggedWrite write) {
+        RawDocument key = write.key();
+        byte[] document = write.document().map(RawDocument::toByteArray).orElseGet(() -> new byte[0]);
+        boolean isSelected = request.selector().selects(write.kind(), write.id());
+        if (isSelected) {
+            selectedUuids.add(write.uuid());
+        }
         ByteBuffer id = identity.id(key);
         sorter.add(
                 ByteBuffer.allocate(id.capacity() + ORDER_BYTES)
                         .put(id)
-                        .putLong(field(write, "time").value().asTimestamp().getValue())
-                        .putInt(field(write, "step").int32())
-                        .putInt(field(write, "number").int32())
+                        .put(write.order())
                         .array(),
                 ByteBuffer.allocate(Long.BYTES + 2)
                         .putLong(versions.append(key.toByteArray(), document))
                         .put((byte) (isSelected ? 1 : 0))
-                        .put((byte) (kind.equals("insert") ? 1 : 0))
+                        .put((byte) (write.kind().equals("insert") ? 1 : 0))
                         .array());
-        meter.transfer(write.size());
+        meter.transfer(write.stored().size());
     }
 
-    private static RawCursor field(RawDocument write, String name) {
-        return Objects.requireNonNull(write.find(name));
-    }
-
-    /** The number of selected writes so far. */
-    public long selected() {
-        return selected;
+    /** The UUIDs of the collections that the selected writes went to, which can have had one name in turn. */
+    public Set<BsonValue> selectedUuids() {
+        return selectedUuids;
     }
 
     /** Call it after the last write. */

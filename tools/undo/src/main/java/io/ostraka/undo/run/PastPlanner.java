@@ -12,6 +12,7 @@ import io.ostraka.undo.plan.Comparer;
 import io.ostraka.undo.plan.EqualIds;
 import io.ostraka.undo.plan.Identity;
 import io.ostraka.undo.plan.Layout;
+import io.ostraka.undo.plan.ReplayedState;
 import io.ostraka.undo.plan.SavedDocuments;
 import io.ostraka.undo.plan.SavedState;
 import io.ostraka.undo.plan.SchemaPlan;
@@ -72,15 +73,42 @@ public final class PastPlanner implements Planner {
     @Override
     public List<CollectionPlan> plan(Path directory) {
         Source.Resolved time = states.resolve(PastStates.PAST, request.time());
-        String untilName = (request.only().isPresent() ? "after-" : "until-")
-                + Io.nameOf(request.until().map(Object::toString).orElse(""));
         Optional<Source.Resolved> end = request.until()
                 .map(requested -> request.only().isPresent()
-                        ? states.resolveAfterDdl(untilName, requested)
-                        : states.resolve(untilName, requested));
+                        ? states.resolveAfterDdl(untilName(), requested)
+                        : states.resolve(untilName(), requested));
         checkTimes(time, end);
-        SavedState past = states.saved(PastStates.PAST, time);
-        Optional<SavedState> until = end.map(resolved -> states.saved(untilName, resolved));
+        SavedState present = states.present();
+        if (request.only().isEmpty() || isOnly(Selector.DROP_INDEXES) || !time.interrupted()) {
+            return plan(directory, time, states.saved(PastStates.PAST, time), end, present);
+        }
+        Period running = new Period(
+                time.time(), states.resolveAfterDdl("after-ddl", request.time()).time());
+        WritesDuringDdl writes = new WritesDuringDdl(
+                context,
+                running,
+                isOnly(Selector.DROP_DATABASE),
+                present.collections().values());
+        try (ReplayedState replayed = new ReplayedState(
+                states.sources().at(time.time()),
+                writes::read,
+                context.workspace().scratch())) {
+            SavedState past = states.saved("before-ddl", replayed);
+            if (writes.dropsDatabase()) {
+                writes.warnOfNewCollections(scope, past.collections().keySet());
+            }
+            return plan(directory, time, past, end, present);
+        }
+    }
+
+    private String untilName() {
+        return (request.only().isPresent() ? "after-" : "until-")
+                + Io.nameOf(request.until().map(Object::toString).orElse(""));
+    }
+
+    private List<CollectionPlan> plan(
+            Path directory, Source.Resolved time, SavedState past, Optional<Source.Resolved> end, SavedState present) {
+        Optional<SavedState> until = end.map(resolved -> states.saved(untilName(), resolved));
         Map<String, CollectionInfo> then = past.collections();
         if (then.isEmpty()) {
             throw new UndoException(
@@ -88,7 +116,6 @@ public final class PastPlanner implements Planner {
         }
 
         Map<String, CollectionInfo> atEnd = until.map(SavedState::collections).orElse(Map.of());
-        SavedState present = states.present();
         if (!request.into().isEmpty()) {
             return copies(directory, past);
         }
@@ -169,7 +196,7 @@ public final class PastPlanner implements Planner {
         }
         context.output()
                 .result("Past state: " + time.description()
-                        + (time.interrupted()
+                        + (time.interrupted() && request.only().isEmpty()
                                 ? ", just before the DDL operation that was running at " + request.time()
                                 : ""));
     }

@@ -13,6 +13,7 @@ import io.ostraka.undo.source.Bisection;
 import io.ostraka.undo.source.Scope;
 import io.ostraka.undo.source.Source;
 import io.ostraka.undo.source.Sources;
+import io.ostraka.undo.source.State;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.function.Predicate;
@@ -76,8 +77,11 @@ record PastStates(Context context, Sources sources, Scope scope) {
     }
 
     SavedState saved(String name, Source.Resolved time) {
-        return new SavedState(
-                context.workspace().directory().resolve(name), sources.at(time.time()), scope, context.meter());
+        return saved(name, sources.at(time.time()));
+    }
+
+    SavedState saved(String name, State state) {
+        return new SavedState(context.workspace().directory().resolve(name), state, scope, context.meter());
     }
 
     SavedState present() {

@@ -10,7 +10,6 @@ import io.ostraka.undo.source.CollectionInfo;
 import io.ostraka.undo.source.Oplog;
 import java.nio.ByteBuffer;
 import java.util.HashSet;
-import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -25,11 +24,7 @@ final class RecentWriteFilter implements ChangeSink {
         this.next = next;
         identity = new Identity(collection);
         if (period.after().compareTo(period.through()) < 0) {
-            oplog.readDocuments(
-                    collection.namespace(),
-                    period,
-                    write -> written.add(identity.id(
-                            Objects.requireNonNull(write.find("documentKey")).document())));
+            oplog.readDocuments(collection.namespace(), period, write -> written.add(identity.id(write.key())));
         }
     }
 

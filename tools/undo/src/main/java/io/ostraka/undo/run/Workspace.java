@@ -29,6 +29,7 @@ import org.jspecify.annotations.NullMarked;
  * request         the deployment, the scope and the past time
  * past/           the saved past state
  * until-ID/       the saved state of one value of --until
+ * before-ddl/     the past state with the writes that the DDL operation of --only destroyed
  * after-ID/       the saved state after the DDL operation of --only
  * preview/        the latest plan that was not applied
  * run-N/          a plan that is being applied, or was applied; its revert/ is a workspace too

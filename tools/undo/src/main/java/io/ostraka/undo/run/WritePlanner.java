@@ -4,8 +4,6 @@ import com.mongodb.MongoException;
 import io.ostraka.command.request.read.ListWritesRequest.Period;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.WriteId;
-import io.ostraka.query.filter.FilterCompiler;
-import io.ostraka.query.filter.FilterParser;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.plan.ChangeSink;
@@ -27,7 +25,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.stream.Stream;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Plans the undoing of one command or one kind of writes. It reads only the documents that they wrote. Single-use. */
@@ -61,38 +61,66 @@ public final class WritePlanner implements Planner {
         Optional<CollectionInfo> then =
                 collectionIn(states.saved(PastStates.PAST, time).collections());
         Optional<CollectionInfo> now = collectionIn(states.present().collections());
-        UndoException gone = new UndoException(
-                selector.name() + " was dropped or renamed since. Bring it back, and repeat the command.");
         SavedChanges changes = new SavedChanges(context.workspace()
                 .directory()
                 .resolve(PastStates.PAST)
                 .resolve(Io.nameOf(request.mode()) + ".changes"));
-        CollectionInfo written = then.or(() -> now).orElseThrow(() -> gone);
-        changes.save(sink -> derive(period, written, then.isPresent(), sink));
-        CollectionPlan plan = new CollectionPlan(directory, now.orElseThrow(() -> gone), SchemaPlan.NOTHING);
+        // The changes are saved first, because the history may have expired when the command is repeated.
+        changes.save(sink -> derive(period, then, now, sink));
+        CollectionInfo target = now.orElseThrow(this::gone);
+        then.filter(past -> !target.continues(past)).ifPresent(this::checkNotRenamed);
+        CollectionPlan plan = new CollectionPlan(directory, target, SchemaPlan.NOTHING);
         return List.of(context.writeUnlessChanged(plan, request.scope(), changes::replay));
+    }
+
+    private UndoException gone() {
+        return new UndoException(
+                selector.name() + " was dropped or renamed since. Bring it back, and repeat the command.");
+    }
+
+    /** Another collection has the name now. That is what the user wants if an undo has brought the first one back. */
+    private void checkNotRenamed(CollectionInfo past) {
+        Map<BsonValue, String> names = states.present().namespacesByUuid();
+        past.uuids().stream()
+                .flatMap(uuid -> Stream.ofNullable(names.get(uuid)))
+                .findFirst()
+                .ifPresent(name -> {
+                    throw new UndoException(selector.name() + " was renamed to " + name
+                            + " since. Rename it back, and repeat the command.");
+                });
+        context.output()
+                .warn(selector.name()
+                        + " was created again or replaced since. The undo writes to the present collection.");
     }
 
     private Optional<CollectionInfo> collectionIn(Map<String, CollectionInfo> collections) {
         return Optional.ofNullable(collections.get(selector.name())).filter(found -> !found.isView());
     }
 
-    private void derive(Period period, CollectionInfo collection, boolean existed, ChangeSink sink) {
+    private void derive(Period period, Optional<CollectionInfo> then, Optional<CollectionInfo> now, ChangeSink sink) {
+        CollectionInfo collection = then.or(() -> now).orElseThrow(this::gone);
         WriteReverser.Request reversal = new WriteReverser.Request(
                 selector,
                 collection,
-                Optional.of(states.sources().at(period.after())).filter(_ -> existed),
-                FilterCompiler.compile(
-                        FilterParser.parse(request.scope().filter()),
-                        QueryContext.create().with(collection.collation()))::test,
+                then.map(_ -> states.sources().at(period.after())),
+                QueryContext.matcher(request.scope().filter(), collection),
                 request.equalIds() == EqualIds.DIFFERENT_DOCUMENTS);
         try (WriteReverser reverser =
                 new WriteReverser(reversal, context.workspace().scratch(), context.meter())) {
             context.meter().begin("Reading the writes to " + selector.name(), 0);
             readWrites(period, reverser);
             oplog.removalsAfter(selector.name(), period.after()).forEach(context.output()::warn);
-            if (reverser.selected() == 0) {
+            if (reverser.selectedUuids().isEmpty()) {
                 throw new UndoException("No write between --time and --until matches --only " + selector + ".");
+            }
+            // Resharding and moving give a collection another UUID.
+            List<BsonValue> own = now.filter(later -> later.continues(collection))
+                    .orElse(collection)
+                    .uuids();
+            if (!own.containsAll(reverser.selectedUuids())
+                    && (then.isPresent() || reverser.selectedUuids().size() > 1)) {
+                throw new UndoException(selector.name() + " was replaced or created again between --time and --until."
+                        + " List the writes before and after that separately, with --since and --until.");
             }
             checkEnded(period.through());
             context.meter().begin("Reading the previous versions in " + selector.name(), 0);

@@ -57,8 +57,10 @@ public record Oplog(Deployment deployment, boolean retries) {
     }
 
     /** Passes each write to a collection in a period, in no order. */
-    public void readDocuments(String namespace, Period period, Consumer<RawDocument> writes) {
-        var _ = read(request(namespace, Optional.of(period), RawDocument.EMPTY, true), writes);
+    public void readDocuments(String namespace, Period period, Consumer<LoggedWrite> writes) {
+        var _ = read(
+                request(namespace, Optional.of(period), RawDocument.EMPTY, true),
+                each -> writes.accept(new LoggedWrite(each)));
     }
 
     private static ListWritesRequest request(

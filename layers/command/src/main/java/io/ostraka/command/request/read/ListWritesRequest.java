@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
  * { listWrites, after, through, documents: true, resume? }  →  { writes: [write], examined, resume? }
  *
  * summary: { op, ns, writeId?, first, last, count, unconfirmed } or { op, ns, to?, dropTarget?, first, last }
- * write:   { op, writeId?, time, step, number, documentKey, document? }
+ * write:   { op, uuid, writeId?, time, step, number, documentKey, document? }
  * </pre>
  *
  * <p>The entries have no order, and several summaries can describe parts of one command. A reply with {@code resume} is continued
@@ -76,6 +76,11 @@ public record ListWritesRequest(
     public boolean concerns(Namespace namespace) {
         return namespace.database().equals(database)
                 && (collection.isPresent() ? collection.get().equals(namespace.collection()) : !namespace.isSystem());
+    }
+
+    /** Returns the collection whose contents it can reveal. A view's reader may not see those of an earlier one with its name. */
+    public Optional<Namespace> revealed() {
+        return collection.filter(_ -> documents || !filter.isEmpty()).map(name -> new Namespace(database, name));
     }
 
     public ListWritesRequest with(Optional<Period> otherPeriod, Optional<RawDocument> otherResume) {
