@@ -198,16 +198,27 @@ public final class RangeDeleter {
     long finishDrain(Consumer<Set<UUID>> withRest) {
         cleaning.lock();
         try {
-            Set<UUID> rest;
-            try (Snapshot snapshot = snapshots.open()) {
-                rest = RetainedOrphans.wholeCollections(snapshot);
-            }
+            // A task with a fixed delay, or a purge that a failover interrupted, keeps a collection's sums from
+            // matching.
+            Set<UUID> matching = wholeCollections();
+            long historyStart = historyStart();
+            rows().stream()
+                    .filter(row ->
+                            !matching.contains(MoveRows.uuid(row)) && !RetainedOrphans.areNeeded(row, historyStart))
+                    .forEach(this::cleanNow);
+            Set<UUID> rest = wholeCollections();
             Predicate<BsonDocument> meant = row -> !rest.contains(MoveRows.uuid(row));
             rows().stream().filter(meant).forEach(this::cleanNow);
             withRest.accept(rest);
             return rows().stream().filter(meant).count();
         } finally {
             cleaning.unlock();
+        }
+    }
+
+    private Set<UUID> wholeCollections() {
+        try (Snapshot snapshot = snapshots.open()) {
+            return RetainedOrphans.wholeCollections(snapshot);
         }
     }
 

@@ -138,16 +138,40 @@ class HistoryWindowTest {
                             .getValue())
                     .isGreaterThan(ORDERS * 500L);
             long deleted = deletedOrphans(cluster, "shard1");
-            Awaiting.await(() -> db.admin("{removeShard: 'shard1'}")
-                    .getString("state")
-                    .getValue()
-                    .equals("completed"));
+            remove(db, "shard1");
             assertThat(deletedOrphans(cluster, "shard1")).isEqualTo(deleted);
             assertThat(donor.snapshots().catalog().hasDatabase("shop")).isFalse();
             assertThat(cluster.direct("shard1", CONFIG).contents("rangeDeletions"))
                     .isEmpty();
             assertThat(db.contents("drained")).hasSize(ORDERS);
         }
+    }
+
+    @Test
+    void aDrainDropsRetainedOrphansBesideThoseWithAFixedDelay(@TempDir Path directory) {
+        try (AgingCluster cluster = twoShards(directory, Duration.ZERO)) {
+            Database db = cluster.routed("shop");
+            fill(db, "orders");
+            db.insert("orders", "{_id: -1, tenant: 6}");
+            cluster.direct("shard1", "admin").run("{setParameter: 1, orphanCleanupDelaySecs: 900}");
+            db.admin("{moveRange: 'DB.orders', min: {tenant: 6}, max: {tenant: {$maxKey: 1}}, toShard: 'shard0'}");
+            cluster.direct("shard1", "admin").run("{setParameter: 1, orphanCleanupDelaySecs: -1}");
+            db.admin("{moveRange: 'DB.orders', min: {tenant: 5}, max: {tenant: 6}, toShard: 'shard0'}");
+
+            remove(db, "shard1");
+
+            assertThat(deletedOrphans(cluster, "shard1")).isEqualTo(1);
+            assertThat(cluster.member("shard1").snapshots().catalog().hasDatabase("shop"))
+                    .isFalse();
+            assertThat(db.contents("orders")).hasSize(ORDERS + 1);
+        }
+    }
+
+    private static void remove(Database db, String shard) {
+        Awaiting.await(() -> db.admin("{removeShard: '%s'}", shard)
+                .getString("state")
+                .getValue()
+                .equals("completed"));
     }
 
     private static AgingCluster twoShards(Path directory, Duration behind) {
