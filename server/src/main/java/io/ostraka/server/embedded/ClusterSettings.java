@@ -3,7 +3,6 @@ package io.ostraka.server.embedded;
 import io.ostraka.server.process.MemberProcess;
 import java.nio.file.Path;
 import java.time.Duration;
-import java.time.temporal.ChronoUnit;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
@@ -21,8 +20,8 @@ import java.util.function.Consumer;
  * @param bindIps addresses listened on
  * @param inMemory whether the cluster's processes reach each other without sockets
  * @param balancerIdle pause between rounds of the balancer that found nothing to do
- * @param orphanDelay how long orphaned documents stay. The default, the duration of {@link ChronoUnit#FOREVER}, stands for
- *     as long as the snapshot history needs them.
+ * @param orphanDelay how long orphaned documents stay. The default, an hour and a nanosecond, stands for as long as
+ *     the snapshot history needs them.
  * @param memoryBytes memory of the storage engines together, outside the heap
  * @param slowMillis operations that took longer are logged
  * @param authentication present if clients must authenticate
@@ -77,7 +76,7 @@ public record ClusterSettings(
             List.of("127.0.0.1"),
             true,
             Duration.ofSeconds(1),
-            ChronoUnit.FOREVER.getDuration(),
+            Duration.ofHours(1).plusNanos(1), // Differs from a fixed delay of an hour.
             256L << 20,
             100);
 
