@@ -125,6 +125,7 @@ public final class ShardServer implements AutoCloseable {
                 member.background(),
                 term);
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
+        deleter.shortenHistoryTo(member.history()::expendableBefore);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         MoverParts moving = new MoverParts(
                 member.snapshots(),

@@ -4,7 +4,9 @@ import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.TimeEncoding;
 import io.ostraka.node.apply.HistoryLimits;
+import io.ostraka.node.apply.PastState;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.disk.HistoryBudget;
 import io.ostraka.node.view.Snapshot;
@@ -17,6 +19,7 @@ import java.util.function.Function;
 import java.util.function.IntSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -113,6 +116,25 @@ public final class HistoryRetention {
         }
         limited = affordableFrom != 0;
         return HistoryLimits.of(configured.orElseGet(this::defaultWindowSeconds), affordableFrom, neededFrom, diskLow);
+    }
+
+    /**
+     * Returns the times before which a collection's history may be given up so that no operation waits for it, oldest first. There
+     * are none in the last five minutes, or in a window that an operator set.
+     */
+    public List<Long> expendableBefore(long wallMillis) {
+        if (configuredWindowSeconds().isPresent() || !hasLongHistory()) {
+            return List.of();
+        }
+        long base = TimeEncoding.SIGNED
+                .first(wallMillis - HistoryLimits.BASE_WINDOW_SECONDS * 1_000L)
+                .getValue();
+        try (Snapshot snapshot = snapshots.open()) {
+            return Stream.concat(PastState.bucketStarts(snapshot.store()).stream(), Stream.of(snapshot.time()))
+                    .map(time -> Long.compareUnsigned(time, base) < 0 ? time : base)
+                    .distinct()
+                    .toList();
+        }
     }
 
     private long affordableFrom() {

@@ -37,6 +37,7 @@ import java.util.UUID;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
+import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -74,6 +75,7 @@ public final class RangeDeleter {
     private final Operation lifetime;
     private volatile LongSupplier batchDelayMillis = () -> 0;
     private volatile IntSupplier maxBatchSize = () -> 0;
+    private volatile LongFunction<List<Long>> expendableBefore = _ -> List.of();
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
 
@@ -108,6 +110,11 @@ public final class RangeDeleter {
     /** Sets the most documents in a batch; 0 means no limit besides the deleter's own. */
     public void limitBatchesTo(IntSupplier documents) {
         maxBatchSize = documents;
+    }
+
+    /** Sets the times before which an early purge may end a collection's history, as a function of the wall clock. */
+    public void shortenHistoryTo(LongFunction<List<Long>> times) {
+        expendableBefore = times;
     }
 
     public void start() {
@@ -354,19 +361,30 @@ public final class RangeDeleter {
         }
     }
 
-    /** Returns the start of the snapshot history, if the range was already abandoned then. No read then needs its documents. */
+    /**
+     * Returns the earliest time at which the range was already abandoned, if no read before it has to succeed. That is the start of
+     * the snapshot history or, for a task that an operation has brought forward, of its expendable part.
+     */
     private Optional<Long> purgeHorizon(BsonDocument task) {
         if (!orphans.canPurge()) {
             return Optional.empty();
         }
         long start = historyStart();
-        try (Snapshot oldest = snapshots.at(start).orElse(null)) {
-            return Optional.of(start).filter(_ -> oldest != null && isAbandoned(oldest, task));
+        List<Long> times =
+                RetainedOrphans.areNeeded(task, start) ? expendableBefore.apply(clock.wallMillis()) : List.of(start);
+        return times.stream()
+                .filter(time -> !RetainedOrphans.areNeeded(task, time) && wasAbandoned(task, time))
+                .findFirst();
+    }
+
+    private boolean wasAbandoned(BsonDocument task, long time) {
+        try (Snapshot past = snapshots.at(time).orElse(null)) {
+            return past != null && isAbandoned(past, task);
         } catch (CommandException e) {
             if (e.code() != ErrorCode.EXCEEDED_MEMORY_LIMIT) {
                 throw e;
             }
-            return Optional.empty();
+            return false;
         }
     }
 

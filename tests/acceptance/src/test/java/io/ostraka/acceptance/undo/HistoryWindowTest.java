@@ -2,6 +2,7 @@ package io.ostraka.acceptance.undo;
 
 import static io.ostraka.acceptance.undo.AgingCluster.CONFIG;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
@@ -144,6 +145,29 @@ class HistoryWindowTest {
             assertThat(cluster.direct("shard1", CONFIG).contents("rangeDeletions"))
                     .isEmpty();
             assertThat(db.contents("drained")).hasSize(ORDERS);
+        }
+    }
+
+    @Test
+    void historyBeyondFiveMinutesGivesWayToAReturningRange(@TempDir Path directory) {
+        try (AgingCluster cluster = twoShards(directory, Duration.ofHours(2))) {
+            Database db = cluster.routed("shop");
+            fill(db, "orders");
+            fill(db, "other");
+            BsonTimestamp beforeMove = db.now();
+            move(db, "orders", "shard0");
+            cluster.advance(Duration.ofMinutes(10));
+            db.insert("other", "{_id: -1, tenant: 5}");
+            BsonTimestamp afterMove = cluster.applied("shard1");
+            cluster.advance(Duration.ofMinutes(10));
+
+            move(db, "orders", "shard1");
+
+            assertThat(orphans(cluster.member("shard1"), "orders", afterMove)).isZero();
+            assertThatThrownBy(() -> countAt(db, "orders", beforeMove)).hasMessageContaining("SnapshotTooOld");
+            assertThat(countAt(db, "orders", afterMove)).isEqualTo(ORDERS);
+            assertThat(countAt(db, "other", beforeMove)).isEqualTo(ORDERS);
+            assertThat(db.contents("orders")).hasSize(ORDERS);
         }
     }
 
