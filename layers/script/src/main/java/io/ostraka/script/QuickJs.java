@@ -135,13 +135,21 @@ final class QuickJs {
         return pop(top, invoke(PinnedBuild.JS_CALL_CONSTRUCTOR_INTERNAL, context, date, date, 1, argv, COPY_ARGUMENTS));
     }
 
-    /** Gives an object its own property, without calling a setter. */
+    /** Gives an object its own property, without calling a setter. The object must be new, so that it cannot refuse. */
     void define(long object, long key, long value) {
+        var _ = tryDefine(object, key, value);
+    }
+
+    /** Returns false if a script has made the property unconfigurable, or the object inextensible. */
+    boolean tryDefine(long object, long key, long value) {
         retain(key);
         retain(value);
-        if ((int) invoke(PinnedBuild.JS_DEFINE_PROPERTY_VALUE_VALUE, context, object, key, value, PLAIN_PROPERTY) < 0) {
+        int result =
+                (int) invoke(PinnedBuild.JS_DEFINE_PROPERTY_VALUE_VALUE, context, object, key, value, PLAIN_PROPERTY);
+        if (result < 0) {
             throw new ScriptThrew();
         }
+        return result != 0;
     }
 
     long get(long object, long key) {

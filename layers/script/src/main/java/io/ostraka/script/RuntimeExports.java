@@ -21,6 +21,7 @@ final class RuntimeExports {
         ENCODE_SYMBOL,
         LENGTH_KEY,
         DEFINE,
+        ASSIGN,
         REVIVE,
         ENCODE_SPECIAL,
         EMIT,

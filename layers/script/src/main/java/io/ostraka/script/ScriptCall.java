@@ -99,7 +99,11 @@ final class ScriptCall {
     }
 
     private void defineGlobal(String name, long value) {
-        js.define(js.exported(Export.GLOBAL_OBJECT), js.newString(name), value);
+        long global = js.exported(Export.GLOBAL_OBJECT);
+        long key = js.newString(name);
+        if (!js.tryDefine(global, key, value)) {
+            var _ = js.call(Export.ASSIGN, global, key, value);
+        }
     }
 
     private long callWith(long function, long[] arguments) {

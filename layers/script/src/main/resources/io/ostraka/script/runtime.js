@@ -84,6 +84,11 @@ function define(source, scope) {
 
 // Arguments; see ArgumentWriter.
 
+// Sets a global variable that a script has sealed, and throws if it is read-only.
+function assign(object, key, value) {
+  object[key] = value;
+}
+
 // Stored code is compiled only if the script calls it.
 function reviveCode(source) {
   let compiled;
@@ -155,5 +160,5 @@ for (const name of ['java_invoke', 'plugin', 'Javy', 'console', 'TextDecoder', '
 // RuntimeExports finds this array in memory.
 export const exported = [
   0x4f535452, 0x414b4121, host, globalThis, Object.prototype, ObjectId.prototype, NumberLong.prototype, NumberDecimal.prototype,
-  Date, VALUE, ENCODE, 'length', define, revive, encodeSpecial, emit, fail, describe,
+  Date, VALUE, ENCODE, 'length', define, assign, revive, encodeSpecial, emit, fail, describe,
 ];

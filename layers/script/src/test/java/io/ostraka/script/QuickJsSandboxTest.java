@@ -145,6 +145,19 @@ class QuickJsSandboxTest {
     }
 
     @Test
+    void aFilterNeverSeesThePreviousDocument() {
+        RawDocument first = RawDocument.of(BsonDocument.parse("{a: 1}"));
+        RawDocument second = RawDocument.of(BsonDocument.parse("{a: 2}"));
+        Script sealing = new Script("Object.seal(globalThis); return obj.a == 2");
+        Script freezing = new Script("Object.freeze(globalThis); return obj.a == 2");
+
+        assertThat(sandbox.test(sealing, first)).isFalse();
+        assertThat(sandbox.test(sealing, second)).isTrue();
+        assertThat(sandbox.test(freezing, first)).isFalse();
+        assertThatThrownBy(() -> sandbox.test(freezing, second)).hasMessageContaining("read-only");
+    }
+
+    @Test
     void aSmallValueCannotExpandWithoutBound() {
         String shared = "var a = ['x'.repeat(1 << 16)]; for (var i = 0; i < 40; i++) a = [a, a];";
 
