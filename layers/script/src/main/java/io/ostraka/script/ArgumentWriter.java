@@ -22,15 +22,12 @@ final class ArgumentWriter {
     private static final int ORIGINALS_PER_CHARGE = 1_024;
 
     private final QuickJs js;
-    private final boolean keepsOriginals;
 
     /** Each key is retained, so that no other object gets its address during the call. */
     private final Map<Long, RawDocument> originals = new HashMap<>();
 
-    /** {@code keepsOriginals} is for a call whose result can contain its arguments. */
-    ArgumentWriter(QuickJs js, boolean keepsOriginals) {
+    ArgumentWriter(QuickJs js) {
         this.js = js;
-        this.keepsOriginals = keepsOriginals;
     }
 
     long write(BsonValue value) {
@@ -39,9 +36,7 @@ final class ArgumentWriter {
 
     long write(RawDocument document, Predicate<String> wantedFields) {
         long object = js.newObject(Export.OBJECT_PROTOTYPE);
-        if (keepsOriginals) {
-            keepOriginal(object, document);
-        }
+        keepOriginal(object, document);
         Set<String> written = new HashSet<>();
         int mark = js.mark();
         for (RawCursor field = document.cursor(); field.next(); ) {

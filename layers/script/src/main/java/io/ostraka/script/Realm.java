@@ -47,7 +47,7 @@ final class Realm implements Interpreter.Host {
         Compiled compiled = scripts.get(script);
         if (compiled == null) {
             compiled = new Compiled(
-                    run(false, call -> call.compile(script)),
+                    run(call -> call.compile(script)),
                     FieldsUsed.of(script.source())
                             .<Predicate<String>>map(fields -> fields::contains)
                             .orElse(_ -> true));
@@ -58,25 +58,25 @@ final class Realm implements Interpreter.Host {
 
     boolean test(Script script, RawDocument document) {
         Compiled compiled = compile(script);
-        return run(false, call -> call.test(compiled.function, document, compiled.readsField));
+        return run(call -> call.test(compiled.function, document, compiled.readsField));
     }
 
     BsonArray map(Script script, RawDocument document) {
         Compiled compiled = compile(script);
-        return run(true, call -> call.map(compiled.function, document, compiled.readsField));
+        return run(call -> call.map(compiled.function, document, compiled.readsField));
     }
 
     BsonValue call(Script script, List<BsonValue> arguments) {
         Compiled compiled = compile(script);
-        return run(true, call -> call.call(compiled.function, arguments));
+        return run(call -> call.call(compiled.function, arguments));
     }
 
     BsonValue fold(Script script, BsonValue state, List<BsonValue> argumentArrays) {
         Compiled compiled = compile(script);
-        return run(true, call -> call.fold(compiled.function, state, argumentArrays));
+        return run(call -> call.fold(compiled.function, state, argumentArrays));
     }
 
-    private <T> T run(boolean keepsOriginals, Function<ScriptCall, T> work) {
+    private <T> T run(Function<ScriptCall, T> work) {
         InterpreterImage image = InterpreterImage.get();
         boolean usable = false;
         try {
@@ -86,7 +86,7 @@ final class Realm implements Interpreter.Host {
             }
             QuickJs js = interpreter;
             js.scheduleCollection();
-            ArgumentWriter writer = new ArgumentWriter(js, keepsOriginals);
+            ArgumentWriter writer = new ArgumentWriter(js);
             running = new ScriptCall(js, writer);
             T result;
             try {

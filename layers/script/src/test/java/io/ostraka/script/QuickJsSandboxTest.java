@@ -157,6 +157,14 @@ class QuickJsSandboxTest {
         assertThatThrownBy(() -> sandbox.test(freezing, second)).hasMessageContaining("read-only");
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"Object.bsonsize(this) == 58", "Object.bsonsize(this.d) == 12"})
+    void aFilterMeasuresADocumentWithItsStoredTypes(String filter) {
+        RawDocument document = RawDocument.of(BsonDocument.parse("{_id: 1, b: [1, 2, 3], d: {a: 1}}"));
+
+        assertThat(sandbox.test(new Script(filter), document)).isTrue();
+    }
+
     @Test
     void aSmallValueCannotExpandWithoutBound() {
         String shared = "var a = ['x'.repeat(1 << 16)]; for (var i = 0; i < 40; i++) a = [a, a];";
