@@ -108,6 +108,15 @@ defineHidden(Number.prototype, {
   zeroPad(width) { return String(this).padStart(width, '0'); },
 });
 
+// The built-in function returns a negative number for some widths, such as 32 and 64.
+const nativeAsUintN = BigInt.asUintN;
+defineHidden(BigInt, {
+  asUintN(bits, value) {
+    const result = nativeAsUintN(bits, value);
+    return result < 0n ? result + (1n << BigInt(Math.trunc(bits))) : result;
+  },
+});
+
 const dateToString = Date.prototype.toString;
 defineHidden(Date.prototype, {
   toString() { return dateToString.call(this).replace(/GMT\+0000$/, '$& (UTC)'); },

@@ -127,6 +127,17 @@ class QuickJsSandboxTest {
     }
 
     @Test
+    void unsignedIntegersAreNeverNegative() {
+        String wrong = "[0, 1, 8, 31, 32, 33, 63, 64, 65, 128].flatMap(bits =>"
+                + " [-1n, 5n, 2n ** 31n, -(2n ** 31n), 2n ** 63n, -(2n ** 63n), 3n ** 90n, -(3n ** 90n)]"
+                + ".filter(n => BigInt.asUintN(bits, n) !== (n & (1n << BigInt(bits)) - 1n)).map(n => bits + ':' + n))";
+
+        assertThat(run(sandbox, wrong).asArray()).isEmpty();
+        assertThat(run(sandbox, "[NumberLong(-1).top, NumberLong(2 ** 31).bottom]"))
+                .isEqualTo(BsonArray.parse("[4294967295.0, 2147483648.0]"));
+    }
+
+    @Test
     void readsLongConcatenationsAndSubstrings() {
         assertThat(run(sandbox, "var s = 'a'.repeat(9000) + '€'.repeat(9000); [s, s.slice(5, -5)]"))
                 .isEqualTo(new BsonArray(List.of(
