@@ -3,6 +3,7 @@ package io.ostraka.script;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static java.nio.charset.StandardCharsets.UTF_8;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.time.Ids;
@@ -12,6 +13,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.Base64;
 import java.util.HexFormat;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 import org.jspecify.annotations.NullMarked;
@@ -40,8 +42,7 @@ final class HostFunctions {
             case "toBase64" ->
                 Base64.getEncoder().encodeToString(HexFormat.of().parseHex(reader.readText(arguments[0])));
             case "decimal" -> decimal(reader.readText(arguments[0]));
-            case "size" ->
-                Integer.toString(encoded(reader.read(arguments[0], 0)).size());
+            case "size" -> Integer.toString(size(reader.read(arguments[0], 0)));
             case "compare" ->
                 Integer.toString(Integer.signum(
                         ValueOrder.ORDER.compare(reader.read(arguments[0], 1), reader.read(arguments[1], 1))));
@@ -51,8 +52,15 @@ final class HostFunctions {
         };
     }
 
-    private static RawDocument encoded(BsonValue document) {
-        return RawDocument.of(document.asDocument());
+    private static int size(BsonValue value) {
+        if (!value.isDocument() && !value.isArray()) {
+            throw BAD_VALUE.because("Object.bsonsize takes a document or an array");
+        }
+        return RawCursor.of(value).valueSize();
+    }
+
+    private static RawDocument encoded(BsonValue value) {
+        return RawDocument.of(new BsonDocument("", value));
     }
 
     private static String md5(String text) {

@@ -1,5 +1,6 @@
 package io.ostraka.script;
 
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED;
@@ -113,6 +114,7 @@ class QuickJsSandboxTest {
                     [d.wide + d.narrow, d.wide.length, d.narrow === 'é', d[''], d.__proto__] => ['€😀é', 3.0, true, '', 1.0]
                     [d.date.getTime(), d.long + 1, d.id.str.length, 1 / d.zero] => [-5.0, 8.0, 24.0, {$numberDouble: '-Infinity'}]
                     ['a'.repeat(600).concat('bc').slice(1).slice(-2), ('€'.repeat(600) + 'b').slice(600)] => ['bc', 'b']
+                    [Object.bsonsize([1]), bsonBinaryEqual([1], [1]), bsonBinaryEqual(1, 2)] => [16.0, true, false]
                     ['\\ud800a\\udc00'] => ['�a�']
                     [1, , undefined, -0, 2 ** 31, NaN] => [1.0, {$undefined: true}, -0.0, 2147483648.0, {$numberDouble: 'NaN'}]
                     [new Proxy([1], {}), new Proxy({a: 1}, {}), new Map(), new Date(NaN)] => [[1.0], {a: 1.0}, {}, {$date: 0}]
@@ -174,6 +176,11 @@ class QuickJsSandboxTest {
         RawDocument document = RawDocument.of(BsonDocument.parse("{_id: 1, b: [1, 2, 3], d: {a: 1}}"));
 
         assertThat(sandbox.test(new Script(filter), document)).isTrue();
+    }
+
+    @Test
+    void aNumberHasNoBsonSize() {
+        assertThat(failure(sandbox, "Object.bsonsize(1)").code()).isEqualTo(BAD_VALUE);
     }
 
     @Test
