@@ -179,7 +179,9 @@ final class Realm implements Interpreter.Host {
             case "emit" -> call.emit(arguments);
             case "sleep" -> limits.sleep(JsValues.number(arguments[0]));
             default -> {
-                return js.newString(hostFunctions.call(name, arguments, call.newReader()));
+                try (ResultReader reader = call.newReader()) {
+                    return js.newString(hostFunctions.call(name, arguments, reader));
+                }
             }
         }
         return JsValues.UNDEFINED;

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.BSON_OBJECT_TOO_LARGE;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.script.RuntimeExports.Export;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -24,16 +23,17 @@ import org.jspecify.annotations.NullMarked;
  * expand without bound, so everything that one reader returns is charged and limited together.
  */
 @NullMarked
-final class ResultReader {
+final class ResultReader implements AutoCloseable {
     /** The size of the largest document, with the room that MongoDB adds to it. */
     private static final int MAX_RESULT_BYTES = (16 << 20) + (16 << 10);
 
-    /** The limit of the estimated size: a byte for each character, and {@link #BYTES_PER_VALUE}. */
+    /** The limit of the estimated size: the bytes of each text, and {@link #BYTES_PER_VALUE}. */
     private static final int MAX_ESTIMATED_BYTES = 32 << 20;
 
+    /** The limit of all open readers of a call: the emitted values, and the argument of a global function. */
+    private static final int MAX_CALL_BYTES = 2 * MAX_ESTIMATED_BYTES;
+
     private static final int BYTES_PER_VALUE = 8;
-    private static final int HEAP_BYTES_PER_VALUE = 100;
-    private static final int BYTES_PER_CHARGE = 8 << 10;
     private static final int MAX_DEPTH = 150;
     private static final int TOO_DEEP = 17279;
 
@@ -42,22 +42,24 @@ final class ResultReader {
 
     private final QuickJs js;
     private final ArgumentWriter arguments;
+    private final ResultMemory memory;
     private final Supplier<CommandException> tooLarge;
     private long values;
     private long bytes;
-    private long chargedBytes;
 
-    ResultReader(QuickJs js, ArgumentWriter arguments) {
+    ResultReader(QuickJs js, ArgumentWriter arguments, ResultMemory memory) {
         this(
                 js,
                 arguments,
+                memory,
                 () -> BSON_OBJECT_TOO_LARGE.because(
                         "A script returned a value that exceeds the limit of %d bytes", MAX_RESULT_BYTES));
     }
 
-    ResultReader(QuickJs js, ArgumentWriter arguments, Supplier<CommandException> tooLarge) {
+    ResultReader(QuickJs js, ArgumentWriter arguments, ResultMemory memory, Supplier<CommandException> tooLarge) {
         this.js = js;
         this.arguments = arguments;
+        this.memory = memory;
         this.tooLarge = tooLarge;
     }
 
@@ -74,8 +76,7 @@ final class ResultReader {
 
     /** Reads a value that lies {@code depth} levels inside a result. As in MongoDB, a new object at level 0 starts with its {@code _id}. */
     BsonValue read(long value, int depth) {
-        values++;
-        count(BYTES_PER_VALUE);
+        count(1, BYTES_PER_VALUE);
         return switch (JsValues.type(value)) {
             case NUMBER -> new BsonDouble(JsValues.number(value));
             case STRING -> new BsonString(readText(value));
@@ -91,8 +92,20 @@ final class ResultReader {
     String readText(long value) {
         long string = js.toFlatString(value);
         int length = js.length(string);
-        count(length);
-        return js.text(string, length);
+        count(0, length);
+        String text = js.text(string, length);
+        count(0, extraUtf8Bytes(text));
+        return text;
+    }
+
+    /** Estimates by how much the size of a text exceeds its length. */
+    private static int extraUtf8Bytes(String text) {
+        int extra = 0;
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            extra += c < 0x80 ? 0 : c < 0x800 ? 1 : 2;
+        }
+        return extra;
     }
 
     private BsonValue object(long object, int depth) {
@@ -172,15 +185,18 @@ final class ResultReader {
         }
     }
 
-    private void count(int more) {
-        bytes += more;
-        if (bytes > MAX_ESTIMATED_BYTES) {
+    private void count(int moreValues, int moreBytes) {
+        if (bytes + moreBytes > MAX_ESTIMATED_BYTES || memory.bytes() + moreBytes > MAX_CALL_BYTES) {
             throw tooLarge.get();
         }
-        if (bytes - chargedBytes > BYTES_PER_CHARGE) {
-            chargedBytes = bytes;
-            MemoryAccount.current().holdDocument((int) bytes);
-            MemoryAccount.current().holdDecoded(values * HEAP_BYTES_PER_VALUE);
-        }
+        values += moreValues;
+        bytes += moreBytes;
+        memory.add(moreValues, moreBytes);
+    }
+
+    /** Stops counting the values that were read, which the caller no longer holds. */
+    @Override
+    public void close() {
+        memory.remove(values, bytes);
     }
 }

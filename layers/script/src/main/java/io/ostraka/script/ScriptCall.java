@@ -31,6 +31,7 @@ final class ScriptCall {
 
     private final QuickJs js;
     private final ArgumentWriter writer;
+    private final ResultMemory memory = new ResultMemory();
     private @Nullable Emitted emitted;
 
     ScriptCall(QuickJs js, ArgumentWriter writer) {
@@ -59,6 +60,7 @@ final class ScriptCall {
                 new ResultReader(
                         js,
                         writer,
+                        memory,
                         () -> location(TOO_MUCH_EMITTED, "The values emitted for one document exceed 32 MB")));
         defineGlobal("emit", js.exported(Export.EMIT));
         var _ = js.call(function, writer.write(document, readsField));
@@ -95,7 +97,7 @@ final class ScriptCall {
     }
 
     ResultReader newReader() {
-        return new ResultReader(js, writer);
+        return new ResultReader(js, writer, memory);
     }
 
     private void defineGlobal(String name, long value) {

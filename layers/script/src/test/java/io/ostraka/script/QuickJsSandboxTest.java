@@ -195,6 +195,26 @@ class QuickJsSandboxTest {
     }
 
     @Test
+    void theArgumentsOfNestedGlobalFunctionsAreLimitedTogether() {
+        String megabyte = "var a = new Array(16).fill('x'.repeat(1 << 16));";
+        String nested = megabyte + " var b = new Array(8).fill(a);"
+                + " function f(n) { return n && Object.bsonsize({b, get c() { return f(n - 1); }}); }";
+
+        assertThat(failure(sandbox, nested + " f(9)").code()).isEqualTo(BSON_OBJECT_TOO_LARGE);
+        assertThat(run(sandbox, megabyte + " for (var i = 0; i < 70; i++) Object.bsonsize({a}); i"))
+                .isEqualTo(new BsonDouble(70));
+    }
+
+    @Test
+    void aTextIsChargedByItsEncodedSize() {
+        var _ = account.call(() -> run(sandbox, "'x'.repeat(1 << 19)"));
+        long narrow = account.held(MemoryUse.DOCUMENTS);
+        var _ = account.call(() -> run(sandbox, "'€'.repeat(1 << 19)"));
+
+        assertThat(account.held(MemoryUse.DOCUMENTS)).isGreaterThan(2 * narrow);
+    }
+
+    @Test
     void referenceCyclesAreFreedAndGlobalsStay() {
         Script cyclic = new Script("function(d) { function f(n) { return n ? f(n - 1) : d.text; } f(1);"
                 + " return globalThis.calls = (globalThis.calls ?? 0) + 1; }");
