@@ -3,6 +3,7 @@ package io.ostraka.script;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
@@ -10,6 +11,7 @@ import org.bson.BsonInt32;
 import org.bson.BsonJavaScript;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -21,12 +23,18 @@ final class OriginalTypes {
 
     private OriginalTypes() {}
 
-    /** Keeps the order of the original's fields and, as in MongoDB, their types. Takes ownership of {@code returned}. */
-    static BsonDocument restore(BsonDocument returned, RawDocument original) {
+    /**
+     * Keeps the order of the original's fields and, as in MongoDB, their types. Takes ownership of {@code returned}. {@code charge}
+     * gets the size of each code with a scope, which the script did not see.
+     */
+    static BsonDocument restore(BsonDocument returned, RawDocument original, IntConsumer charge) {
         BsonDocument restored = new BsonDocument();
         for (RawCursor field = original.cursor(); field.next(); ) {
             BsonValue value = returned.remove(field.name());
             if (value != null) {
+                if (field.type() == BsonType.JAVASCRIPT_WITH_SCOPE) {
+                    charge.accept(field.valueSize());
+                }
                 restored.put(field.name(), withType(value, field));
             }
         }

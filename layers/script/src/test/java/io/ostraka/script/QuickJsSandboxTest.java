@@ -39,6 +39,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonJavaScript;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.junit.jupiter.api.AfterEach;
@@ -203,6 +204,16 @@ class QuickJsSandboxTest {
         assertThat(failure(sandbox, nested + " f(9)").code()).isEqualTo(BSON_OBJECT_TOO_LARGE);
         assertThat(run(sandbox, megabyte + " for (var i = 0; i < 70; i++) Object.bsonsize({a}); i"))
                 .isEqualTo(new BsonDouble(70));
+    }
+
+    @Test
+    void theScopeOfStoredCodeCountsEachTimeItIsReturned() {
+        BsonDocument scope = new BsonDocument("text", new BsonString("x".repeat(1 << 20)));
+        BsonDocument document = new BsonDocument("code", new BsonJavaScriptWithScope("1", scope));
+
+        assertThatThrownBy(() ->
+                        sandbox.map(new Script("for (var i = 0; i < 40; i++) emit(i, this)"), RawDocument.of(document)))
+                .hasMessageContaining("exceed 32 MB");
     }
 
     @Test
