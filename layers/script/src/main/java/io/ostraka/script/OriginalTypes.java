@@ -3,12 +3,14 @@ package io.ostraka.script;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Map;
-import java.util.function.IntConsumer;
+import java.util.function.BiConsumer;
+import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonJavaScript;
+import org.bson.BsonJavaScriptWithScope;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonType;
@@ -25,21 +27,37 @@ final class OriginalTypes {
 
     /**
      * Keeps the order of the original's fields and, as in MongoDB, their types. Takes ownership of {@code returned}. {@code charge}
-     * gets the size of each code with a scope, which the script did not see.
+     * gets the number of values and the size of each code with a scope, which the script did not see.
      */
-    static BsonDocument restore(BsonDocument returned, RawDocument original, IntConsumer charge) {
+    static BsonDocument restore(BsonDocument returned, RawDocument original, BiConsumer<Integer, Integer> charge) {
         BsonDocument restored = new BsonDocument();
         for (RawCursor field = original.cursor(); field.next(); ) {
             BsonValue value = returned.remove(field.name());
             if (value != null) {
                 if (field.type() == BsonType.JAVASCRIPT_WITH_SCOPE) {
-                    charge.accept(field.valueSize());
+                    charge.accept(
+                            countValues(field.value().asJavaScriptWithScope().getScope()), field.valueSize());
                 }
                 restored.put(field.name(), withType(value, field));
             }
         }
         restored.putAll(returned);
         return restored;
+    }
+
+    /** A document counts twice, because its map takes as much heap as a value. */
+    private static int countValues(BsonValue value) {
+        return switch (value) {
+            case BsonDocument document ->
+                2
+                        + document.values().stream()
+                                .mapToInt(OriginalTypes::countValues)
+                                .sum();
+            case BsonArray array ->
+                1 + array.stream().mapToInt(OriginalTypes::countValues).sum();
+            case BsonJavaScriptWithScope code -> 1 + countValues(code.getScope());
+            default -> 1;
+        };
     }
 
     /** An int stays one if it can. A type that JavaScript lacks returns if the value is unchanged. */

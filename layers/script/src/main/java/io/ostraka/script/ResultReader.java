@@ -140,7 +140,7 @@ final class ResultReader implements AutoCloseable {
         }
         RawDocument original = arguments.original(object);
         if (original != null) {
-            BsonDocument restored = OriginalTypes.restore(fields, original, size -> count(0, size));
+            BsonDocument restored = OriginalTypes.restore(fields, original, this::count);
             return depth == 0 && OriginalTypes.isUnchanged(restored, original) ? original.toBson() : restored;
         }
         if (depth > 0 || !fields.containsKey("_id")) {

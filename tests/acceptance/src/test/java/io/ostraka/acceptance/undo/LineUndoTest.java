@@ -321,16 +321,31 @@ class LineUndoTest {
         assertThat(db.contents("c", "{age: 'old'}")).isEmpty();
     }
 
-    @Test
-    void keepsANewCollectionWithTheNameOfARenamedOne() {
+    @ParameterizedTest
+    @ValueSource(strings = {"DB.archive", "DBArchive.c"})
+    void keepsANewCollectionWithTheNameOfARenamedOne(String target) {
+        db.admin("{enableSharding: 'DB', primaryShard: 'shard0'}");
+        db.admin("{enableSharding: 'DBArchive', primaryShard: 'shard0'}");
         db.insert("c", "{_id: 0}, {_id: 1}");
         since = db.now();
         db.delete("c", "{}");
-        db.admin("{renameCollection: 'DB.c', to: 'DB.archive'}");
+        db.admin("{renameCollection: 'DB.c', to: '" + target + "'}");
         db.insert("c", "{_id: 100}");
 
         assertThat(apply(line("delete DB.c")).exitsWith(1)).contains("renamed");
         assertThat(db.contents("c")).hasSize(1);
+        new Database(db.client(), db.name() + "Archive").run("{dropDatabase: 1}");
+    }
+
+    @Test
+    void aViewWithADroppedCollectionsNameDoesNotStopTheOthers() {
+        fill(3);
+        db.insert("other", "{_id: 1}");
+        db.run("{dropDatabase: 1}");
+        db.run("{create: 'other', viewOn: 'c', pipeline: []}");
+
+        assertThat(apply(line("dropDatabase DB")).succeeds()).contains("is or was a view");
+        assertThat(db.contents("c")).hasSize(3);
     }
 
     @Test

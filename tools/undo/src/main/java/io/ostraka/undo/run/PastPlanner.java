@@ -58,6 +58,8 @@ public final class PastPlanner implements Planner {
         }
     }
 
+    private static final String AFTER_DDL = "after-ddl";
+
     private final Context context;
     private final PastStates states;
     private final Request request;
@@ -82,19 +84,18 @@ public final class PastPlanner implements Planner {
         if (request.only().isEmpty() || isOnly(Selector.DROP_INDEXES) || !time.interrupted()) {
             return plan(directory, time, states.saved(PastStates.PAST, time), end, present);
         }
-        Period running = new Period(
-                time.time(), states.resolveAfterDdl("after-ddl", request.time()).time());
+        Source.Resolved ended = states.resolveAfterDdl(AFTER_DDL, request.time());
         WritesDuringDdl writes = new WritesDuringDdl(
                 context,
-                running,
-                isOnly(Selector.DROP_DATABASE),
-                present.collections().values());
+                new Period(time.time(), ended.time()),
+                states.saved(AFTER_DDL, ended).namespacesByUuid().keySet());
         try (ReplayedState replayed = new ReplayedState(
                 states.sources().at(time.time()),
                 writes::read,
-                context.workspace().scratch())) {
+                context.workspace().scratch(),
+                warning -> context.output().warn(warning.replaceAll("\\p{Cc}", "?")))) {
             SavedState past = states.saved("before-ddl", replayed);
-            if (writes.dropsDatabase()) {
+            if (isOnly(Selector.DROP_DATABASE)) {
                 writes.warnOfNewCollections(scope, past.collections().keySet());
             }
             return plan(directory, time, past, end, present);
@@ -122,12 +123,16 @@ public final class PastPlanner implements Planner {
         Map<String, CollectionInfo> now = present.collections();
         Map<BsonValue, String> pastNames = needsPastNames(then, now) ? past.namespacesByUuid() : Map.of();
         Targets targets = new Targets(scope, past, pastNames, then, isRewind() ? now : atEnd, now, context.output());
+        // A read of a name that is a view now would go to the view.
+        List<CollectionInfo> readable = then.values().stream()
+                .filter(each -> !now.getOrDefault(each.namespace(), each).isView())
+                .toList();
         List<CollectionPlan> plans;
         try {
             plans = targets.plans(directory);
         } catch (Targets.ObstacleException e) {
             // The history may have expired when the command is repeated.
-            past.save(then.values());
+            past.save(readable);
             until.ifPresent(state -> state.save(atEnd.values()));
             targets.saveLayouts();
             throw e;
@@ -136,7 +141,7 @@ public final class PastPlanner implements Planner {
             return plans.stream().map(plan -> context.write(plan, _ -> {})).toList();
         }
         // The layouts and these documents are all that needs the history, apart from lookups.
-        past.save(then.values());
+        past.save(readable);
         until.ifPresent(state -> state.save(atEnd.values()));
         if (request.only().isEmpty()) {
             new Listing(context.deployment(), scope, context.output())

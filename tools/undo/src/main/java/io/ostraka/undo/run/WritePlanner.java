@@ -15,6 +15,7 @@ import io.ostraka.undo.plan.WriteReverser;
 import io.ostraka.undo.source.CollectionInfo;
 import io.ostraka.undo.source.Oplog;
 import io.ostraka.undo.source.QueryContext;
+import io.ostraka.undo.source.Scope;
 import io.ostraka.undo.source.Selector;
 import io.ostraka.undo.source.Source;
 import io.ostraka.undo.source.Sources;
@@ -82,7 +83,7 @@ public final class WritePlanner implements Planner {
     private void checkNotRenamed(CollectionInfo past) {
         Map<BsonValue, String> names = states.present().namespacesByUuid();
         past.uuids().stream()
-                .flatMap(uuid -> Stream.ofNullable(names.get(uuid)))
+                .flatMap(uuid -> Stream.ofNullable(isInOtherDatabase(uuid) ? "another database" : names.get(uuid)))
                 .findFirst()
                 .ifPresent(name -> {
                     throw new UndoException(selector.name() + " was renamed to " + name
@@ -91,6 +92,12 @@ public final class WritePlanner implements Planner {
         context.output()
                 .warn(selector.name()
                         + " was created again or replaced since. The undo writes to the present collection.");
+    }
+
+    private boolean isInOtherDatabase(BsonValue uuid) {
+        return context.deployment()
+                .present(request.scope())
+                .read(reader -> reader.isInOtherDatabase(uuid.asBinary(), Scope.databaseOf(selector.name())));
     }
 
     private Optional<CollectionInfo> collectionIn(Map<String, CollectionInfo> collections) {

@@ -9,29 +9,25 @@ import io.ostraka.undo.source.CollectionInfo;
 import io.ostraka.undo.source.LoggedWrite;
 import io.ostraka.undo.source.Oplog;
 import io.ostraka.undo.source.Scope;
-import java.util.Collection;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Consumer;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The writes that a DDL operation destroyed although they followed its start.
  *
  * @param period from before its start to its end
- * @param dropsDatabase whether it also dropped the collections that clients created meanwhile
- * @param present the collections that exist now, and so still have their writes
+ * @param surviving the UUIDs of the collections at its end, whose writes it did not destroy
  */
 @NullMarked
-record WritesDuringDdl(Context context, Period period, boolean dropsDatabase, Collection<CollectionInfo> present) {
+record WritesDuringDdl(Context context, Period period, Set<BsonValue> surviving) {
     void read(CollectionInfo collection, Consumer<LoggedWrite> writes) {
         unlessExpired(
                 collection.namespace(),
                 () -> new Oplog(context.deployment()).readDocuments(collection.namespace(), period, write -> {
-                    if (collection.uuids().contains(write.uuid())
-                            || (dropsDatabase
-                                    && present.stream()
-                                            .noneMatch(each -> each.uuids().contains(write.uuid())))) {
+                    if (collection.uuids().contains(write.uuid()) || !surviving.contains(write.uuid())) {
                         writes.accept(write);
                     }
                 }));
