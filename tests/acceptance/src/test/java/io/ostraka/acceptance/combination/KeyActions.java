@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Predicate;
+import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -111,8 +112,8 @@ final class KeyActions {
         return command;
     }
 
-    private static boolean changeKey(Turn turn, BsonDocument command) {
-        boolean changed = turn.underLoad(() -> turn.cluster().attempt("admin", command));
+    private static boolean changeKey(Turn turn, BsonDocument command, ErrorCode... refusals) {
+        boolean changed = turn.underLoad(() -> turn.cluster().attempt("admin", command, refusals));
         if (changed) {
             turn.collection().shardKey = Optional.of(command.getDocument("key"));
         }
@@ -137,11 +138,16 @@ final class KeyActions {
         BsonDocument command = withKey(other, "shardCollection", key);
         command.keySet().retainAll(List.of("shardCollection", "key", "collation"));
         boolean leaves = other.collection().isSharded() && turn.random().nextBoolean();
+        // A defragmentation stays unfinished while migrations are disabled.
+        boolean busy = Stream.of(turn, other)
+                .flatMap(each -> turn.cluster().tracked(each.slot()).stream())
+                .anyMatch(entry -> entry.containsKey("defragmentCollection") || entry.containsKey("reshardingFields"));
         changeKey(
                 other,
                 command.append(
                         "colocateWith",
-                        leaves ? BsonBoolean.FALSE : new BsonString(turn.slot().toString())));
+                        leaves ? BsonBoolean.FALSE : new BsonString(turn.slot().toString())),
+                busy ? new ErrorCode[] {ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS} : new ErrorCode[0]);
     }
 
     private static void refine(Turn turn) {

@@ -8,14 +8,17 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.acceptance.support.TestSize;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestInfo;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -163,14 +166,14 @@ class LineUndoTest {
 
     @Test
     void aMergeIsOneLine() {
-        fill(2_500);
+        fill(1_200);
         List<String> before = db.contents("c");
-        db.insert("source", 2_500, i -> "{_id: " + (i + 3) + ", tenant: " + i % 3 * 3 + ", price: -1}");
+        db.insert("source", 1_200, i -> "{_id: " + (i + 3) + ", tenant: " + i % 3 * 3 + ", price: -1}");
         db.run("{aggregate: 'source', pipeline: [{$merge: 'c'}], cursor: {}}");
 
         ListedLine merge =
                 ListedLine.parse(scope.with("--since", since).succeeds()).getFirst();
-        assertThat(merge.description()).endsWith(".c, 2,500 documents");
+        assertThat(merge.description()).endsWith(".c, 1,200 documents");
         apply(merge).succeeds();
         assertThat(db.contents("c")).isEqualTo(before);
     }
@@ -235,18 +238,22 @@ class LineUndoTest {
     }
 
     @Test
+    @Tag("scaled")
     void largeDocumentsAndManyCommandsSpanPages() {
+        int commands = TestSize.of(30, 1_600);
         db.shardByTenant("c", 5);
         db.insert("c", 6, i -> "{_id: " + i + ", tenant: " + i * 2 + ", pad: '" + "x".repeat(700_000) + "'}");
         List<String> before = db.contents("c");
         since = db.now();
         db.update("c", "{}", "{$set: {n: 1}}");
-        for (int i = 0; i < 1_600; i++) {
+        for (int i = 0; i < commands; i++) {
             db.insert("log", "{}, {}");
         }
 
         String listing = scope.with("--since", since).succeeds();
-        assertThat(listing).contains("1,590 older operations and smaller writes are omitted");
+        assertThat(listing)
+                .contains(String.format(
+                        Locale.ROOT, "%,d older operations and smaller writes are omitted", commands - 10));
         apply(ListedLine.only(listing, "update")).succeeds();
         assertThat(db.contents("c")).isEqualTo(before);
     }

@@ -41,8 +41,7 @@ record PastStates(Context context, Sources sources, Scope scope) {
     Source.Resolved resolveAfterDdl(String name, RequestedTime requested) {
         return stored(name, () -> {
             BsonTimestamp during = context.deployment().clusterTime(requested);
-            Predicate<BsonTimestamp> ended = time ->
-                    !sources.resolve(new RequestedTime.ClusterTime(time)).interrupted();
+            Predicate<BsonTimestamp> ended = time -> !sources.isDuringDdl(time);
             BsonTimestamp later = during;
             for (long step = FIRST_STEP; !ended.test(later); step *= 2) {
                 later = new BsonTimestamp(during.getValue() + step);

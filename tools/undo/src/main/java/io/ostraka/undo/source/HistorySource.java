@@ -56,6 +56,11 @@ public final class HistorySource implements Source {
         return new Resolved(time, deployment.describe(time), !time.equals(wanted));
     }
 
+    @Override
+    public boolean isDuringDdl(BsonTimestamp time) {
+        return !running(time).isEmpty();
+    }
+
     private BsonTimestamp timeBefore(BsonDocument operation, BsonTimestamp during) {
         Predicate<BsonTimestamp> isRunning = time -> {
             try {

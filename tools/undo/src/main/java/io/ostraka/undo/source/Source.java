@@ -19,6 +19,11 @@ public interface Source {
 
     Resolved resolve(RequestedTime time);
 
+    /** Whether a destructive DDL operation on the scope was running at a time. */
+    default boolean isDuringDdl(BsonTimestamp time) {
+        return resolve(new RequestedTime.ClusterTime(time)).interrupted();
+    }
+
     State at(BsonTimestamp time);
 
     boolean covers(BsonTimestamp time);

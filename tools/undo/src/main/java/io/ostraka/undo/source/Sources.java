@@ -28,6 +28,10 @@ public final class Sources {
         return first(time, source -> source.resolve(time));
     }
 
+    public boolean isDuringDdl(BsonTimestamp time) {
+        return first(new RequestedTime.ClusterTime(time), source -> source.isDuringDdl(time));
+    }
+
     public State at(BsonTimestamp time) {
         return new State() {
             @Override
