@@ -74,16 +74,19 @@ final class HistoryCase {
         }
     }
 
+    /** Groups the writes by kind, because the driver sends a command for each run of one kind. */
     private static List<WriteModel<BsonDocument>> writes(long seed, int count, long events) {
+        long[] numbers = new SplittableRandom(seed).longs(count, 0, events).toArray();
+        long[] replaced = Arrays.stream(numbers)
+                .filter(number -> number % 10 == 0)
+                .distinct()
+                .toArray();
         List<WriteModel<BsonDocument>> writes = new ArrayList<>();
-        new SplittableRandom(seed).longs(count, 0, events).forEach(number -> {
-            if (number % 10 == 0) {
-                writes.add(new DeleteOneModel<>(Events.key(number)));
-                writes.add(new InsertOneModel<>(Events.event(number)));
-            } else {
-                writes.add(new UpdateOneModel<>(Events.key(number), Updates.inc("views", 1)));
-            }
-        });
+        Arrays.stream(replaced).forEach(number -> writes.add(new DeleteOneModel<>(Events.key(number))));
+        Arrays.stream(replaced).forEach(number -> writes.add(new InsertOneModel<>(Events.event(number))));
+        Arrays.stream(numbers)
+                .filter(number -> number % 10 != 0)
+                .forEach(number -> writes.add(new UpdateOneModel<>(Events.key(number), Updates.inc("views", 1))));
         return writes;
     }
 

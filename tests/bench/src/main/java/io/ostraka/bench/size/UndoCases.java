@@ -1,14 +1,14 @@
 package io.ostraka.bench.size;
 
-import java.nio.charset.StandardCharsets;
-import java.io.Writer;
-import java.io.BufferedReader;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.core.check.Check;
+import java.io.BufferedReader;
 import java.io.IOException;
+import java.io.Writer;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -166,7 +166,8 @@ final class UndoCases implements AutoCloseable {
     /** Returns the seconds that the tool took, with its start. */
     private double undo(BsonTimestamp time, String filter) throws IOException {
         Path directory = directory("undo" + undos++);
-        List<String> command = command("--ns", "bench.events", "--filter", filter, "--dir", directory.toString(), "--apply");
+        List<String> command =
+                command("--ns", "bench.events", "--filter", filter, "--dir", directory.toString(), "--apply");
         command.addAll(List.of(
                 "--time", Integer.toUnsignedString(time.getTime()) + ":" + Integer.toUnsignedString(time.getInc())));
         long start = System.nanoTime();

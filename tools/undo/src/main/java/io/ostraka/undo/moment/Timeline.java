@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Timeline {
     private static final long FIRST_SPAN = 1L << 32;
-    private static final int GROWTH = 4;
+    private static final int GROWTH = 2;
     /** A slice that examines fewer entries takes a fraction of a second, and the next can be longer. */
     private static final long FEW_ENTRIES = 100_000;
     /** Bounds the memory of a slice that reaches from an idle period into a busy one. */
