@@ -21,8 +21,7 @@ final class UndoActions {
             Action.REAL.and(Action.EXISTS).and(turn -> !turn.collection().isCapped);
 
     static final Action UNDO = new Action("undo writes", 3, "", UNDOABLE, turn -> withHistory(turn, () -> undo(turn)));
-    static final Action UNDO_LINE =
-            new Action("undo a listed write", 4, "listWrites", UNDOABLE, ListedMistakes::undoWrite);
+    static final Action UNDO_LINE = new Action("undo a listed write", 4, "", UNDOABLE, ListedMistakes::undoWrite);
     static final Action UNDO_DROP = new Action("undo a listed drop", 2, "", UNDOABLE, ListedMistakes::undoDrop);
 
     static final List<Action> ALL = List.of(UNDO, UNDO_LINE, UNDO_DROP);
