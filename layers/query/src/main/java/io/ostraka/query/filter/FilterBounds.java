@@ -249,15 +249,16 @@ public final class FilterBounds {
             case ARRAY -> array(comparison, operand.asArray());
             case MIN_KEY, MAX_KEY ->
                 comparison == Comparison.EQUAL ? new Bounds(Intervals.of(Interval.point(operand)), true) : Bounds.ALL;
-            case REGULAR_EXPRESSION, DOCUMENT ->
+            case REGULAR_EXPRESSION ->
                 comparison == Comparison.EQUAL
                         ? new Bounds(Intervals.of(Interval.point(operand)), true)
                         : new Bounds(Intervals.of(TypeRange.of(operand.getBsonType())), false);
-            default -> scalar(comparison, operand);
+            default -> withinType(comparison, operand);
         };
     }
 
-    private static Bounds scalar(Comparison comparison, BsonValue operand) {
+    /** A comparison reaches only values of its operand's type. An embedded document is one value, as in an index. */
+    private static Bounds withinType(Comparison comparison, BsonValue operand) {
         Interval type = TypeRange.of(operand.getBsonType());
         Intervals reach = Intervals.of(type);
         boolean nan = Values.isNumber(operand) && Double.isNaN(Values.toDouble(operand));

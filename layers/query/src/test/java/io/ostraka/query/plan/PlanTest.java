@@ -18,6 +18,8 @@ import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.filter.Interval;
+import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.pipeline.Pipeline;
@@ -31,6 +33,8 @@ import java.util.Optional;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -147,6 +151,53 @@ class PlanTest {
             Collation.parse(BsonDocument.parse("{locale: 'en', strength: 1}")),
             Collation.parse(BsonDocument.parse("{locale: 'en', strength: 2, caseFirst: 'upper'}")),
             Collation.parse(BsonDocument.parse("{locale: 'de', caseLevel: true, strength: 1}")));
+
+    @Test
+    void aComparisonWithADocumentBoundsTheScan() {
+        for (String key : List.of("{a: 1}", "{a: -1, b: 1}")) {
+            Filter filter = FilterParser.parse(BsonDocument.parse("{a: {$gt: {day: 15, n: 1500}, $lte: {day: 16}}}"));
+            assertThat(IndexBounds.of(index(key), filter, 0, 1)
+                            .fields()
+                            .getFirst()
+                            .list())
+                    .containsExactly(new Interval(
+                            BsonDocument.parse("{day: 15, n: 1500}"), false, BsonDocument.parse("{day: 16}"), true));
+        }
+    }
+
+    @Property(tries = 2_000)
+    void comparisonsWithDocumentsAnswerAsAScanDoes(@ForAll long seed) {
+        AnyQuery any = new AnyQuery(seed);
+        IndexDefinition index = index(any.one(List.of("{a: 1}", "{a: -1, b: 1}", "{a: 'hashed'}")))
+                .withCollation(any.one(COLLATIONS));
+        List<RawDocument> documents = new ArrayList<>();
+        boolean arrays = any.random().nextBoolean();
+        for (int i = 0; i < 20; i++) {
+            BsonValue value = arrays && i % 4 == 0 ? any.value(2) : any.fields(i % 2);
+            documents.add(RawDocument.of(new BsonDocument("_id", new BsonInt32(i)).append("a", value)));
+        }
+        documents.removeIf(document -> !indexable(document, index));
+        BsonDocument range = new BsonDocument();
+        for (int i = any.random().nextInt(2); i >= 0; i--) {
+            BsonValue stored = any.one(documents).get("a");
+            range.put(
+                    any.one(List.of("$gt", "$gte", "$lt", "$lte")),
+                    stored.isDocument() && any.random().nextBoolean() ? stored : any.fields(1));
+        }
+        Filter filter = FilterParser.parse(
+                new BsonDocument("a", any.one(List.of(range, range, new BsonDocument("$not", range)))));
+        Collation collation = any.one(COLLATIONS);
+        RunContext context = CONTEXT.with(collation);
+        MemorySource source = new MemorySource(documents, List.of(IndexDefinition.ID, index));
+        FindQuery query = FindQuery.of(filter).collated(collation).hinted(index.keyPattern());
+
+        PlanNode plan = Planner.plan(query, source.indexes(), Optional.empty(), QueryLimits.DEFAULT);
+        assertThat(run(plan, source, context))
+                .as(() -> filter + "\n" + PlanPrinter.tree(plan))
+                .containsExactlyInAnyOrderElementsOf(documents.stream()
+                        .filter(FilterCompiler.compile(filter, context)::test)
+                        .toList());
+    }
 
     @Property(tries = 10_000)
     void indexesOfAnyCollationAnswerAsAScanDoes(@ForAll long seed) {

@@ -68,7 +68,9 @@ final class InvalidTextBounds {
 
     private static boolean isAscii(BsonValue value) {
         return switch (value) {
-            case BsonDocument document -> document.values().stream().allMatch(InvalidTextBounds::isAscii);
+            case BsonDocument document ->
+                document.entrySet().stream()
+                        .allMatch(field -> isAscii(new BsonString(field.getKey())) && isAscii(field.getValue()));
             case BsonArray array -> array.stream().allMatch(InvalidTextBounds::isAscii);
             default -> text(value).chars().allMatch(character -> character <= MAX_ASCII);
         };
