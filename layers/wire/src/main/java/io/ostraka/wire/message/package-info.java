@@ -13,7 +13,7 @@
  * 2013 OP_MSG    int32 flags, sections, CRC-32C if flag 0 is set
  *                section: byte 0, document | byte 1, int32 length, name, zero, documents
  * 2012 OP_COMPRESSED  int32 kind within, int32 bytes within, byte compressor, bytes
- * 2004 OP_QUERY  int32 flags, namespace, zero, int32 skip, int32 return, document: for hello and buildInfo only
+ * 2004 OP_QUERY  int32 flags, namespace, zero, int32 skip, int32 return, document: for the handshake and logins
  * 1 OP_REPLY     int32 flags, int64 cursor, int32 from, int32 count, document: answers OP_QUERY only
  * </pre>
  *

@@ -51,8 +51,9 @@ final class ServerConnection {
     /** Copying a larger reply costs more than two extra writes. */
     private static final int UNCOPIED_FROM = 256 << 10;
 
-    /** Tools ask for the version with OP_QUERY before they choose a protocol. */
-    private static final Set<String> BUILD_INFO = Set.of("buildInfo", "buildinfo");
+    /** The commands besides {@code hello} that MongoDB accepts in OP_QUERY. Older drivers log in with it. */
+    private static final Set<String> LEGACY_COMMANDS =
+            Set.of("buildInfo", "buildinfo", "saslStart", "saslContinue", "authenticate", "_isSelf");
 
     private static final int PROGRESS_BYTES = 128 << 10;
 
@@ -319,9 +320,10 @@ final class ServerConnection {
     }
 
     private void answerLegacy(Incoming.LegacyCommand legacy) throws IOException {
+        runningSince = server.nanos() | 1;
         String name = legacy.message().body().firstName();
         RawDocument reply;
-        if (name != null && (StreamedHello.NAMES.contains(name) || BUILD_INFO.contains(name))) {
+        if (name != null && (StreamedHello.NAMES.contains(name) || LEGACY_COMMANDS.contains(name))) {
             reply = run(legacy.message(), new CompletableFuture<>()).whole();
         } else {
             reply = RawDocument.of(UNSUPPORTED_OP_QUERY_COMMAND
@@ -331,6 +333,7 @@ final class ServerConnection {
                     .toReply());
         }
         send(FrameEncoder.legacyReply(nextId(), legacy.requestId(), reply));
+        runningSince = 0;
     }
 
     private boolean shakeHands(Incoming.Msg msg) throws IOException {

@@ -61,6 +61,16 @@ class WireProtocolTest {
     }
 
     @Test
+    void legacyQueryReachesTheLoginCommands() throws IOException {
+        for (String name : List.of("saslStart", "saslContinue", "authenticate")) {
+            BsonDocument modern = request(header(OP_MSG).putInt(0).put((byte) 0), "{" + name + ": 1, $db: 'admin'}")
+                    .body();
+            assertThat(legacy("{" + name + ": 1}").get("code")).isNotNull().isEqualTo(modern.get("code"));
+        }
+        assertThat(legacy("{logout: 1}").getInt32("code").getValue()).isEqualTo(352);
+    }
+
+    @Test
     void oneGetMoreStreamsAllBatches(SharedCluster shared) throws IOException {
         shared.client()
                 .getDatabase("exhaust")

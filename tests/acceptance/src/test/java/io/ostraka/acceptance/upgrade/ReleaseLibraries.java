@@ -43,6 +43,18 @@ final class ReleaseLibraries {
         return String.join(":", libraries);
     }
 
+    /** Returns a jar of a version of MongoDB's Java driver. Maven downloads a missing one. */
+    static Path driver(String name, String version) throws IOException {
+        Path current = Stream.of(ChildProcess.classPath().split(":", -1))
+                .filter(entry -> entry.contains("/mongodb-driver-core/"))
+                .map(Path::of)
+                .findFirst()
+                .orElseThrow();
+        return resolve(
+                new Artifact("org.mongodb", name, version),
+                current.getParent().getParent().resolveSibling(name));
+    }
+
     private static Map<String, Artifact> declared(Path sources) throws IOException {
         Map<String, String> properties = new HashMap<>();
         PROPERTY.matcher(Files.readString(sources.resolve("pom.xml")))
