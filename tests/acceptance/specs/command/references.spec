@@ -46,3 +46,15 @@ when { aggregate: "makers", pipeline: [{ $lookup: { from: "things", localField: 
 docs any order
   { _id: 7, n: 1 }
   { _id: 8, n: 1 }
+
+# A reference can itself be the document that is sorted or projected.
+given owners
+  { _id: 1, m: { $ref: "makers", $id: 7 }, l: [{ $ref: "makers", $id: 7 }, { $ref: "makers", $id: 8 }] }
+values
+  { $sortArray: { input: "$l", sortBy: { $id: -1 } } } -> [{ $ref: "makers", $id: 8 }, { $ref: "makers", $id: 7 }]
+shows
+  { m: { $id: 1 }, _id: 0 } -> { m: { $id: 7 } }
+pipelines
+  [{ $unwind: "$l" }, { $replaceWith: "$l" }, { $sort: { $id: -1 } }, { $project: { $id: 1 } }] -> [{ $id: 8 }, { $id: 7 }]
+  [{ $set: { m: { $id: 1 } } }] -> fails InvalidPipelineOperator
+  [{ $sort: { $other: 1 } }] -> fails Location16410

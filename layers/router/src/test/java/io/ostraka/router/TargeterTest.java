@@ -140,4 +140,19 @@ class TargeterTest {
         assertThat(target(routing, "{k: {$gt: 7}}").whyBroadcast().orElseThrow())
                 .contains("hashed");
     }
+
+    @Test
+    void aComparisonWithADocumentSelectsItsChunks() {
+        Routing routing = routing("{_id: 1}", "{_id: {day: 10}}", "{_id: {day: 20}}");
+        assertThat(shards(routing, "{_id: {$gt: {day: 20, n: 5}}}")).containsExactly("s2");
+        assertThat(shards(routing, "{_id: {$lt: {day: 10}}}")).containsExactly("s0");
+        assertThat(shards(routing, "{_id: {$gte: {day: 10}, $lt: {day: 15}}}")).containsExactly("s1");
+    }
+
+    @Test
+    void aReferenceSelectsTheChunkOfItsId() {
+        Routing routing = routing("{'owner.$id': 1}", "{'owner.$id': 10}");
+        assertThat(shards(routing, "{'owner.$id': 15}")).containsExactly("s1");
+        assertThat(shards(routing, "{owner: {$ref: 'owners', $id: 5}}")).containsExactly("s0");
+    }
 }

@@ -78,7 +78,9 @@ public enum DataFormat {
     /** Oplog entries name the command that wrote them, if it can write several documents. */
     WRITE_IDS(9),
     /** The snapshot history lasts an hour or as the cluster sets it, and range deletions can wait for it. */
-    LONG_HISTORY(9);
+    LONG_HISTORY(9),
+    /** A shard key can lead through a field of a DBRef. Earlier releases cannot load such a key. */
+    REFERENCE_SHARD_KEYS(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

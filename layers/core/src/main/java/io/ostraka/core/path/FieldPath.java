@@ -47,6 +47,15 @@ public final class FieldPath implements Comparable<FieldPath> {
         return part.equals("$ref") || part.equals("$id") || part.equals("$db");
     }
 
+    /** Whether a name or path starts with a dollar, other than with a field of a DBRef. */
+    public static boolean isReserved(String name) {
+        if (!name.startsWith("$")) {
+            return false;
+        }
+        int dot = name.indexOf('.');
+        return !isReferencePart(dot < 0 ? name : name.substring(0, dot));
+    }
+
     private static int parseIndex(String part) {
         int length = part.length();
         if (length == 0 || length > 9 || length > 1 && part.charAt(0) == '0') {

@@ -1,11 +1,14 @@
 package io.ostraka.core.placement;
 
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
+import static io.ostraka.core.error.ErrorCode.INCOMPATIBLE_SERVER_VERSION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.SHARD_KEY_NOT_FOUND;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.path.FieldPath;
 import java.util.ArrayList;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -47,15 +50,30 @@ record ShardKeyField(String name, List<String> path, boolean hashed, BsonValue a
 
     private static ShardKeyField parse(String name, BsonValue kind, BsonDocument pattern) {
         List<String> path = List.of(name.split("\\.", -1));
-        if (path.stream().anyMatch(part -> part.isEmpty() || part.startsWith("$"))) {
+        if (name.startsWith("$") || !path.stream().allMatch(ShardKeyField::isValidPart)) {
             throw BAD_VALUE.because(
-                    "Shard key field '%s' is not a valid path: components must not be empty or start with '$'", name);
+                    "Shard key field '%s' is not a valid path: components must not be empty or start with '$', except for $ref, $id and $db within a reference",
+                    name);
         }
         boolean hashed = kind.equals(new BsonString("hashed"));
         if (!hashed && !(kind.isNumber() && kind.asNumber().doubleValue() == 1.0)) {
             throw BAD_VALUE.because("Shard key %s: each field must be 1 or \"hashed\"; '%s' is not", pattern, name);
         }
         return new ShardKeyField(name, path, hashed, BsonNull.VALUE);
+    }
+
+    private static boolean isValidPart(String part) {
+        return !part.isEmpty() && (!part.startsWith("$") || FieldPath.isReferencePart(part));
+    }
+
+    /** Throws IncompatibleServerVersion unless a cluster in this data format can store the field. */
+    void checkAllowedIn(int dataFormat) {
+        if (!DataFormat.REFERENCE_SHARD_KEYS.isAllowedIn(dataFormat)
+                && path.stream().anyMatch(FieldPath::isReferencePart)) {
+            throw INCOMPATIBLE_SERVER_VERSION.because(
+                    "The shard key field '%s' needs data format %d. Finish the upgrade with setFeatureCompatibilityVersion.",
+                    name, DataFormat.REFERENCE_SHARD_KEYS.since());
+        }
     }
 
     /** Throws InvalidOptions unless a value can be the default of a field. */

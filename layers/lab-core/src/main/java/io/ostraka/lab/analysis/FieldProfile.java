@@ -3,6 +3,7 @@ package io.ostraka.lab.analysis;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
 import java.util.ArrayList;
@@ -64,7 +65,7 @@ final class FieldProfile {
             String path = prefix + name;
             if (path.length() > SampledDocument.MAX_PATH_LENGTH
                     || name.isEmpty()
-                    || name.startsWith("$")
+                    || (name.startsWith("$") && (prefix.isEmpty() || !FieldPath.isReferencePart(name)))
                     || name.contains(".")
                     || field.type() == BsonType.NULL) {
                 continue;

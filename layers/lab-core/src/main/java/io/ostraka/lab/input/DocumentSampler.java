@@ -95,7 +95,7 @@ public final class DocumentSampler {
     private static void collectScalars(BsonDocument document, String prefix, Map<FieldPath, BsonValue> values) {
         document.forEach((name, value) -> {
             if (name.isEmpty()
-                    || name.contains("$")
+                    || (name.contains("$") && (prefix.isEmpty() || !FieldPath.isReferencePart(name)))
                     || name.startsWith(".")
                     || name.endsWith(".")
                     || name.contains("..")

@@ -388,7 +388,7 @@ final class ShellCommands {
                         .skip(key.size())
                         .allMatch(field -> field.getValue().isNumber()
                                 && !CollectionInfo.isSet(index, "hidden")
-                                && !field.getKey().contains("$")
+                                && !field.getKey().endsWith("$**")
                                 && KeyRules.unusableValue(field.getKey(), data.sample())
                                         .isEmpty()))
                 .min(Comparator.comparingInt(index -> index.getDocument("key").size()));

@@ -155,10 +155,19 @@ public final class ExpressionParser {
 
     /** A field path as expressions allow it: no empty part, none that begins with a dollar but those of a DBRef further in. */
     public static FieldPath path(String text) {
+        return path(withoutNullByte(text), false);
+    }
+
+    /** Parses a path that a projection keeps or drops. The document may itself be a DBRef. */
+    public static FieldPath projectedPath(String text) {
+        return path(withoutNullByte(text), true);
+    }
+
+    private static String withoutNullByte(String text) {
         if (text.indexOf('\0') >= 0) {
             throw location(16411, "FieldPath field names may not contain a null byte.");
         }
-        return path(text, false);
+        return text;
     }
 
     /** @param inside whether the path begins within a variable's value, which may be a DBRef */
@@ -290,7 +299,8 @@ public final class ExpressionParser {
     private Expression namedArgument(String name, BsonValue value) {
         if (name.equals("sortBy")
                 && value.isDocument()
-                && value.asDocument().keySet().stream().anyMatch(key -> key.contains("."))) {
+                && value.asDocument().keySet().stream()
+                        .anyMatch(key -> key.contains(".") || FieldPath.isReferencePart(key))) {
             return new Expression.Literal(value);
         }
         Expression argument = read(value);

@@ -114,12 +114,17 @@ final class ProjectionParser {
         if (!positional
                 && value instanceof BsonDocument nested
                 && !nested.isEmpty()
-                && !nested.getFirstKey().startsWith("$")) {
+                && !isOperator(nested.getFirstKey())) {
             nested.forEach(this::field);
         } else {
             leaf(outer == 0 ? name : currentPath.substring(0, currentPath.length() - 1), value);
         }
         currentPath.setLength(outer);
+    }
+
+    /** As in MongoDB, a projection can name the fields of a DBRef, but {@code $set} takes them for operators. */
+    private boolean isOperator(String name) {
+        return adding ? name.startsWith("$") : FieldPath.isReserved(name);
     }
 
     private void leaf(String name, BsonValue value) {
@@ -271,7 +276,9 @@ final class ProjectionParser {
 
     @SuppressWarnings("unchecked")
     private void put(String name, Node node) {
-        FieldPath path = Metadata.isField(name) ? FieldPath.of(name) : ExpressionParser.path(name);
+        FieldPath path = Metadata.isField(name)
+                ? FieldPath.of(name)
+                : adding ? ExpressionParser.path(name) : ExpressionParser.projectedPath(name);
         Map<String, Object> level = tree;
         for (int i = 0; i < path.length() - 1; i++) {
             Object below = level.computeIfAbsent(path.part(i), _ -> new LinkedHashMap<String, Object>());

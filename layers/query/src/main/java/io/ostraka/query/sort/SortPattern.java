@@ -84,7 +84,7 @@ public record SortPattern(List<Part> parts) {
         if (path.hasEmptyPart()) {
             throw ErrorCode.location(15998, "FieldPath field names may not be empty strings: '%s'", path);
         }
-        if (path.text().startsWith("$")) {
+        if (FieldPath.isReserved(path.text())) {
             throw ErrorCode.location(16410, "FieldPath field names may not start with '$': %s", path);
         }
     }

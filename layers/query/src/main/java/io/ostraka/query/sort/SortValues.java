@@ -54,7 +54,7 @@ final class SortValues {
     }
 
     private static boolean isMetadata(SortPattern.Part part) {
-        return part.path().text().startsWith("$");
+        return FieldPath.isReserved(part.path().text());
     }
 
     /** Fills in the values of a group of parts whose paths agree before {@code depth}. */

@@ -225,6 +225,14 @@ class StoredDataTest {
             MongoDatabase old = client.getDatabase("old");
             Format8Data.verify(old);
             new Admin(client).run("{shardCollection: 'old.later', key: {k: 1}}");
+            for (String command : List.of(
+                    "{shardCollection: 'old.references', key: {'owner.$id': 1}}",
+                    "{setShardKey: 'old.references', key: {'owner.$id': 1}, default: {'owner.$id': 0}}",
+                    "{refineCollectionShardKey: 'old.later', key: {k: 1, 'owner.$ref': 1}}",
+                    "{reshardCollection: 'old.later', key: {'owner.$id': 'hashed'}}")) {
+                assertThatThrownBy(() -> new Admin(client).run(command))
+                        .hasMessageContainingAll("needs data format 9", "setFeatureCompatibilityVersion");
+            }
             MongoCollection<Document> later = old.getCollection("later");
             later.withWriteConcern(WriteConcern.W3).insertOne(new Document("k", 1));
             later.createSearchIndex(Document.parse("{mappings: {dynamic: true}}"));

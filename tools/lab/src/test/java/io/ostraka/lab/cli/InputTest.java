@@ -65,6 +65,23 @@ class InputTest {
         return documents(LINES.getBytes(UTF_8), "--queries", Files.writeString(directory.resolve("q.log"), content));
     }
 
+    @Test
+    void suggestsTheIdOfAReference() throws IOException {
+        String documents = IntStream.range(0, 600)
+                .mapToObj(i -> "{_id: " + i + ", owner: {$ref: 'owners', $id: " + i * 7 % 200 + "}}\n")
+                .collect(Collectors.joining());
+        String queries = IntStream.range(0, 50)
+                .mapToObj(i -> "{find: 'c', filter: {'owner.$id': " + i * 4 + "}}\n")
+                .collect(Collectors.joining());
+        LabRun run = LabRun.of(
+                "--json",
+                "--documents",
+                Files.writeString(directory.resolve("c.json"), documents),
+                "--queries",
+                Files.writeString(directory.resolve("q.log"), queries));
+        assertThat(run.bestKey()).contains("owner.$id");
+    }
+
     @ParameterizedTest
     @ValueSource(strings = {"1", "[1]"})
     void ignoresTheChildrenOfAVeryLongName(String value) throws IOException {

@@ -83,6 +83,7 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
 
     @Override
     public RawDocument run(Request request, Operation operation) {
+        request.key.checkAllowedIn(store.formatVersion());
         CollectionRow row = lookup.sharded(request.namespace, operation);
         if (!row.key().isSupportedBy(request.key.pattern())) {
             throw INVALID_OPTIONS.because(

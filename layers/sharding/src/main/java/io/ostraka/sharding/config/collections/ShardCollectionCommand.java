@@ -200,6 +200,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
 
     @Override
     public RawDocument run(Request request, Operation operation) {
+        request.key.checkAllowedIn(services.store().formatVersion());
         var _ = request.conversion.map(option -> option.eligibleShards(services.catalog()));
         var _ = group(request);
         var _ = request.layout.restrict(request.key, request.namespace, request.timeseries.isPresent(), false);

@@ -150,6 +150,7 @@ public final class ReshardCommands {
     }
 
     private BsonDocument reshard(Request request, Operation operation) {
+        request.wanted().key().checkAllowedIn(services.store().formatVersion());
         Namespace namespace = request.namespace();
         CollectionRow row = services.lookup().sharded(namespace, operation);
         Optional<BsonDocument> ended = request.dryRun().isPresent()
