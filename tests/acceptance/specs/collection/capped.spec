@@ -187,3 +187,11 @@ docs
   { _id: 1 }
 when { aggregate: "plain", pipeline: [{ $out: "log" }], cursor: {} }
 fails Location17152
+
+# A conversion ignores the options of create that programs send with it.
+when { insert: "notifications", documents: [{ _id: 1 }, { _id: 2 }] }
+then { n: 2 }
+when { convertToCapped: "notifications", size: 65536, max: 1, capped: true, autoIndexId: true }
+then { ok: 1 }
+when { collStats: "notifications" }
+then { capped: true, count: 2 }

@@ -13,7 +13,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Options that MongoDB accepts and no parser here reads. Most are added by its router, and so appear in logs and in
- * replayed commands. A test requires each to be in {@code docs/reference/ignored-options.md}.
+ * replayed commands. Others are sent by programs to older commands, in which MongoDB ignores unknown fields.
+ * A test requires each to be in {@code docs/reference/ignored-options.md}.
  */
 @NullMarked
 public final class InternalOptions {
@@ -37,7 +38,15 @@ public final class InternalOptions {
             Map.entry("numericOnly verbose waitForLock validationLevel", "collStats"),
             Map.entry("bypassDocumentValidation", "applyOps"),
             Map.entry("omitInFTDC", "getClusterParameter"),
-            Map.entry("forShell", "replSetGetStatus"),
+            Map.entry("forShell", "replSetGetStatus replSetGetConfig"),
+            Map.entry("max capped autoIndexId", "convertToCapped cloneCollectionAsCapped"),
+            Map.entry("temp", "convertToCapped"),
+            Map.entry("logDiagnostics", "validate"),
+            Map.entry("estimate", "splitVector"),
+            Map.entry("_waitForDelete _secondaryThrottle", "moveRange"),
+            Map.entry("background", "shardCollection"),
+            Map.entry("enableAutoSplitter", "configureCollectionBalancing"),
+            Map.entry("allowLocal", "addShard"),
             Map.entry("commitTimestamp", "commitTransaction"),
             Map.entry("reason", "setUserWriteBlockMode"),
             Map.entry("fromConfigServer", "setFeatureCompatibilityVersion"),
