@@ -96,7 +96,7 @@ final class ColumnPlanner {
         if (!collection.isInSeriesOrder()
                 || !snapshot.store().isSealed(collection.ident())
                 || snapshot.store().isLayered(collection.ident())
-                || TimeIndexHint.resolve(query, collection)
+                || UnbuiltIndexHint.resolve(query, collection)
                         .hint()
                         .filter(hint -> !hint.isEmpty())
                         .isPresent()

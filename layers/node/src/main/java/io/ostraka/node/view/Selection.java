@@ -67,12 +67,12 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         return new Selection(folded, FilterCompiler.compile(folded.filter(), context), context);
     }
 
-    /** Adapts the query to the sorted metadata of a time series. Shard key values are stored and routed unsorted. */
+    /** Adapts the query to unbuilt indexes, and to the sorted metadata of a time series. Shard key values are stored and routed unsorted. */
     FindQuery queryOn(ReadableCollection collection) {
+        FindQuery resolved = UnbuiltIndexHint.resolve(query, collection);
         if (!collection.isTimeSeries()) {
-            return query;
+            return resolved;
         }
-        FindQuery resolved = TimeIndexHint.resolve(query, collection);
         String meta = collection.parsedOptions().timeSeries().metaField().orElse(null);
         if (meta == null) {
             return resolved;

@@ -99,7 +99,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     private static boolean readsConfigServers(AggregateRequest request) {
         boolean ofRouter = !request.pipeline().isEmpty()
-                && "$listSessions".equals(request.pipeline().getFirst().firstName());
+                && Set.of("$listSessions", "$collStats", "$indexStats", "$planCacheStats")
+                        .contains(String.valueOf(request.pipeline().getFirst().firstName()));
         return ConfigPassage.concerns(request.database())
                 && request.collection().isPresent()
                 && !ofRouter;

@@ -95,7 +95,13 @@ final class IndexCommands {
 
     RawDocument create(CreateIndexesRequest request, Operation operation) {
         if (ConfigPassage.concerns(request.database())) {
-            return config.run(operation, false);
+            RawDocument reply = Forward.reply(config.run(operation, false));
+            return new RawBuilder()
+                    .openDocument("raw")
+                    .put(services.config().set().connectionString(), reply)
+                    .close()
+                    .elements(reply)
+                    .build();
         }
         Namespace namespace = new Namespace(request.database(), request.collection());
         return services.retry().run(namespace, operation, found -> {

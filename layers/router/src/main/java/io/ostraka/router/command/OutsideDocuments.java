@@ -28,6 +28,8 @@ import java.util.List;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.BiFunction;
+import java.util.function.Function;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -102,22 +104,31 @@ final class OutsideDocuments {
     /** A row for each shard that has the collection, with the shard's name. */
     List<RawDocument> ofCollection(String stage, BsonValue source, Namespace namespace, Operation operation) {
         BsonArray pipeline = new BsonArray(List.of(new BsonDocument(stage, source)));
-        return services.retry().run(namespace, operation, routing -> {
-            OpenOnShards.Opened opened = opener.open(
-                    namespace.database(),
-                    routing.shards(),
-                    shard -> {
-                        RawBuilder command = new RawBuilder()
-                                .put("aggregate", namespace.collection())
-                                .put("pipeline", (BsonValue) pipeline)
-                                .openDocument("cursor")
-                                .close();
-                        return routing.addVersions(command, shard).build();
-                    },
-                    false,
-                    operation);
-            return read(opened.cursors(), (shard, row) -> withShard(row, shard), operation);
-        });
+        Supplier<RawBuilder> command = () -> new RawBuilder()
+                .put("aggregate", namespace.collection())
+                .put("pipeline", (BsonValue) pipeline)
+                .openDocument("cursor")
+                .close();
+        if (ConfigPassage.concerns(namespace.database())) {
+            return labelledRows(
+                    namespace, Set.of(ShardId.CONFIG), _ -> command.get().build(), operation);
+        }
+        return services.retry()
+                .run(
+                        namespace,
+                        operation,
+                        routing -> labelledRows(
+                                namespace,
+                                routing.shards(),
+                                shard -> routing.addVersions(command.get(), shard)
+                                        .build(),
+                                operation));
+    }
+
+    private List<RawDocument> labelledRows(
+            Namespace namespace, Set<ShardId> shards, Function<ShardId, RawDocument> command, Operation operation) {
+        OpenOnShards.Opened opened = opener.open(namespace.database(), shards, command, false, operation);
+        return read(opened.cursors(), (shard, row) -> withShard(row, shard), operation);
     }
 
     private static RawDocument withShard(RawDocument row, ShardId shard) {

@@ -26,6 +26,7 @@ import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -144,38 +145,51 @@ final class StatsCommands {
 
     private RawDocument ofCollection(Namespace named, Operation operation) {
         if (ConfigPassage.concerns(named.database())) {
-            return config.run(operation, true);
+            BsonDocument stats = Forward.reply(config.run(operation, true)).toBson();
+            return collectionReply(named, Map.of(ShardId.CONFIG, stats), false, 1, Optional.of(ShardId.CONFIG));
         }
         Namespace namespace = BucketNamespace.seriesOrSelf(services, named, operation);
-        return services.retry().run(namespace, operation, routing -> {
-            Map<ShardId, BsonDocument> replies = ask(namespace, routing, operation);
-            BsonDocument reply = new BsonDocument("sharded", BsonBoolean.valueOf(routing.isSharded()));
-            BsonDocument indexes = new BsonDocument();
-            BsonDocument shards = new BsonDocument();
-            replies.forEach((shard, stats) -> {
-                sum(reply, stats, SUMMED_OF_COLLECTIONS);
-                sum(
-                        indexes,
-                        stats.getDocument("indexSizes", new BsonDocument()),
-                        stats.getDocument("indexSizes", new BsonDocument()).keySet());
-                shards.append(shard.name(), stats);
-            });
-            BsonDocument first = replies.values().iterator().next();
-            reply.append("ns", new BsonString(namespace.toString())).append("indexSizes", indexes);
-            for (String name : List.of("capped", "max", "nindexes", "scaleFactor", "maxSize")) {
-                if (first.containsKey(name)) {
-                    reply.append(name, name.equals("maxSize") ? new BsonInt64(number(first, name)) : first.get(name));
-                }
-            }
-            reply.append("avgObjSize", new BsonDouble(average(replies.values(), "count")));
-            reply.append(
-                    "nchunks",
-                    new BsonInt32(routing.table().map(table -> table.size()).orElse(1)));
-            if (routing.table().isEmpty()) {
-                reply.append("primary", new BsonString(routing.primary().name()));
-            }
-            return RawDocument.of(reply.append("shards", shards));
+        return services.retry()
+                .run(
+                        namespace,
+                        operation,
+                        routing -> collectionReply(
+                                namespace,
+                                ask(namespace, routing, operation),
+                                routing.isSharded(),
+                                routing.table().map(table -> table.size()).orElse(1),
+                                routing.table().isEmpty() ? Optional.of(routing.primary()) : Optional.empty()));
+    }
+
+    /** Merges the replies to {@code collStats}. Only an untracked collection names a {@code primary}. */
+    private static RawDocument collectionReply(
+            Namespace namespace,
+            Map<ShardId, BsonDocument> replies,
+            boolean sharded,
+            int chunks,
+            Optional<ShardId> primary) {
+        BsonDocument reply = new BsonDocument("sharded", BsonBoolean.valueOf(sharded));
+        BsonDocument indexes = new BsonDocument();
+        BsonDocument shards = new BsonDocument();
+        replies.forEach((shard, stats) -> {
+            sum(reply, stats, SUMMED_OF_COLLECTIONS);
+            sum(
+                    indexes,
+                    stats.getDocument("indexSizes", new BsonDocument()),
+                    stats.getDocument("indexSizes", new BsonDocument()).keySet());
+            shards.append(shard.name(), stats);
         });
+        BsonDocument first = replies.values().iterator().next();
+        reply.append("ns", new BsonString(namespace.toString())).append("indexSizes", indexes);
+        for (String name : List.of("capped", "max", "nindexes", "scaleFactor", "maxSize")) {
+            if (first.containsKey(name)) {
+                reply.append(name, name.equals("maxSize") ? new BsonInt64(number(first, name)) : first.get(name));
+            }
+        }
+        reply.append("avgObjSize", new BsonDouble(average(replies.values(), "count")));
+        reply.append("nchunks", new BsonInt32(chunks));
+        primary.ifPresent(shard -> reply.append("primary", new BsonString(shard.name())));
+        return RawDocument.of(reply.append("shards", shards));
     }
 
     private static long number(BsonDocument document, String name) {
@@ -183,11 +197,10 @@ final class StatsCommands {
     }
 
     private RawDocument ofDatabase(String database, Operation operation) {
-        if (ConfigPassage.concerns(database)) {
-            return config.run(operation, true);
-        }
+        // As in MongoDB, admin and config are measured on the shards, which each have their own collections there.
+        boolean perShard = ConfigPassage.concerns(database);
         List<ShardId> all = services.shards().all(operation);
-        Map<ShardId, BsonDocument> counted = counted(database, operation);
+        Map<ShardId, BsonDocument> counted = perShard ? Map.of() : counted(database, operation);
         Map<ShardId, BsonDocument> replies = byShard(
                 all,
                 services.gather()
@@ -197,7 +210,7 @@ final class StatsCommands {
                                         .map(shard -> ShardRequest.read(
                                                 shard,
                                                 Forward.of(operation)
-                                                        .put("counted", counted.getOrDefault(shard, counting(false)))
+                                                        .put("counted", counted.getOrDefault(shard, counting(perShard)))
                                                         .build()))
                                         .toList(),
                                 operation));
@@ -291,7 +304,13 @@ final class StatsCommands {
 
     private RawDocument validate(Namespace namespace, Operation operation) {
         if (ConfigPassage.concerns(namespace.database())) {
-            return config.run(operation, true);
+            RawDocument result = Forward.reply(config.run(operation, true));
+            return new RawBuilder()
+                    .elements(result)
+                    .openDocument("raw")
+                    .put(ShardId.CONFIG.name(), result)
+                    .close()
+                    .build();
         }
         return services.retry().run(namespace, operation, routing -> {
             boolean valid = true;

@@ -88,29 +88,25 @@ public final class ChunkSplits {
         String namespace = placement.row().namespace().toString();
         List<CatalogStore.Change> log = new ArrayList<>();
         if (parts.size() == 2) {
-            log.add(catalog.changelog()
-                    .change(
-                            "split",
-                            namespace,
-                            new BsonDocument("before", old.brief())
-                                    .append("left", parts.get(0).brief())
-                                    .append("right", parts.get(1).brief())
-                                    .append(
-                                            "owningShard",
-                                            new BsonString(old.shard().name()))));
+            log.add(catalog.changelogEntry(
+                    "split",
+                    namespace,
+                    new BsonDocument("before", old.brief())
+                            .append("left", parts.get(0).brief())
+                            .append("right", parts.get(1).brief())
+                            .append("owningShard", new BsonString(old.shard().name()))));
         } else {
             for (int i = 0; i < parts.size(); i++) {
-                log.add(catalog.changelog()
-                        .change(
-                                "multi-split",
-                                namespace,
-                                new BsonDocument("before", old.brief())
-                                        .append("number", new BsonInt32(i + 1))
-                                        .append("of", new BsonInt32(parts.size()))
-                                        .append("chunk", parts.get(i).brief())
-                                        .append(
-                                                "owningShard",
-                                                new BsonString(old.shard().name()))));
+                log.add(catalog.changelogEntry(
+                        "multi-split",
+                        namespace,
+                        new BsonDocument("before", old.brief())
+                                .append("number", new BsonInt32(i + 1))
+                                .append("of", new BsonInt32(parts.size()))
+                                .append("chunk", parts.get(i).brief())
+                                .append(
+                                        "owningShard",
+                                        new BsonString(old.shard().name()))));
             }
         }
         catalog.replace(placement, List.of(old), parts, log);
@@ -154,13 +150,12 @@ public final class ChunkSplits {
                     placement,
                     old,
                     List.of(merged),
-                    List.of(catalog.changelog()
-                            .change(
-                                    "merge",
-                                    namespace.toString(),
-                                    new BsonDocument("merged", merged.brief())
-                                            .append("numChunks", new BsonInt32(old.size()))
-                                            .append("owningShard", new BsonString(owner.name())))));
+                    List.of(catalog.changelogEntry(
+                            "merge",
+                            namespace.toString(),
+                            new BsonDocument("merged", merged.brief())
+                                    .append("numChunks", new BsonInt32(old.size()))
+                                    .append("owningShard", new BsonString(owner.name())))));
             return merged;
         });
     }
@@ -171,8 +166,8 @@ public final class ChunkSplits {
             CollectionPlacement placement = catalog.require(namespace);
             ChunkRow old = placement.at(placement.row().key().bounds().encode(min));
             if (old.jumbo() != jumbo) {
-                CatalogStore.Change noted = catalog.changelog()
-                        .change(jumbo ? "markJumbo" : "clearJumboFlag", namespace.toString(), old.brief());
+                CatalogStore.Change noted = catalog.changelogEntry(
+                        jumbo ? "markJumbo" : "clearJumboFlag", namespace.toString(), old.brief());
                 catalog.replace(placement, List.of(old), List.of(old.jumbo(jumbo)), List.of(noted));
             }
             return null;

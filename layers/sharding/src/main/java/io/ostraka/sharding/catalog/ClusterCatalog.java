@@ -88,15 +88,20 @@ public final class ClusterCatalog {
 
     /** Writes an entry of {@code config.changelog} that accompanies no catalog change. */
     public void log(String what, String namespace, BsonDocument details) {
-        store.commit(List.of(changelog.change(what, namespace, details)));
+        store.commit(List.of(changelogEntry(what, namespace, details)));
     }
 
     CatalogStore store() {
         return store;
     }
 
-    Changelog changelog() {
-        return changelog;
+    /** Returns an entry of {@code config.changelog}. It names the shard that writes it in MongoDB, if that still exists. */
+    CatalogStore.Change changelogEntry(String what, String namespace, BsonDocument details) {
+        return ChangelogAuthor.of(
+                        what, namespace, details, name -> database(name).map(DatabaseRow::primary))
+                .flatMap(shard -> store.get(SHARDS, new BsonString(shard.name())))
+                .map(shard -> changelog.ofShard(ShardRow.of(shard), what, namespace, details))
+                .orElseGet(() -> changelog.change(what, namespace, details));
     }
 
     Ids ids() {
@@ -183,8 +188,8 @@ public final class ClusterCatalog {
             if (existing.isPresent()) {
                 if (primary.isPresent() && !primary.get().equals(existing.get().primary())) {
                     throw INVALID_OPTIONS.because(
-                            "Database '%s' exists with primary shard '%s'; use movePrimary to change it",
-                            name, existing.get().primary());
+                            "database already created on a primary which is different from %s: '%s' has the primary shard '%s'. Use movePrimary to change it.",
+                            primary.get(), name, existing.get().primary());
                 }
                 return existing;
             }

@@ -59,7 +59,7 @@ public final class CollectionChanges {
             }
             changes.add(catalog.history()
                     .of(namespace, row.uuid(), placement.table().shards()));
-            changes.add(catalog.changelog().change("shardCollection.end", namespace.toString(), details));
+            changes.add(catalog.changelogEntry("shardCollection.end", namespace.toString(), details));
             catalog.store().commit(changes);
             catalog.remember(placement);
             catalog.indexLocks().update(namespace, row.globalIndexes());
@@ -79,7 +79,7 @@ public final class CollectionChanges {
             changes.add(
                     new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString())));
             changes.add(catalog.history().dropped(existing.get().row()));
-            changes.add(catalog.changelog().change("dropCollection", namespace.toString(), new BsonDocument()));
+            changes.add(catalog.changelogEntry("dropCollection", namespace.toString(), new BsonDocument()));
             catalog.store().commit(changes);
             catalog.indexLocks().update(namespace, List.of());
             catalog.forget(namespace);
@@ -276,11 +276,8 @@ public final class CollectionChanges {
                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()),
                 catalog.history().of(from, uuid, List.of()),
                 catalog.history().of(to, uuid, existing.get().table().shards()),
-                catalog.changelog()
-                        .change(
-                                "renameCollection",
-                                from.toString(),
-                                new BsonDocument("to", new BsonString(to.toString())))));
+                catalog.changelogEntry(
+                        "renameCollection", from.toString(), new BsonDocument("to", new BsonString(to.toString())))));
         catalog.store().commit(changes);
         catalog.forget(from);
         catalog.forget(to);
@@ -327,13 +324,11 @@ public final class CollectionChanges {
                             && placement.row().isUnsplittable()
                             && isOn(placement, to))
                     .ifPresent(placement -> changes.addAll(forgotten(placement))));
-            changes.add(catalog.changelog()
-                    .change(
-                            "movePrimary",
-                            name,
-                            new BsonDocument(
-                                            "from", new BsonString(old.primary().name()))
-                                    .append("to", new BsonString(to.name()))));
+            changes.add(catalog.changelogEntry(
+                    "movePrimary",
+                    name,
+                    new BsonDocument("from", new BsonString(old.primary().name()))
+                            .append("to", new BsonString(to.name()))));
             catalog.store().commit(changes);
             moved.keySet().forEach(catalog::forget);
             return row;
@@ -355,8 +350,7 @@ public final class CollectionChanges {
                 return null; // Routers would look for an untracked collection on the new primary shard.
             }
             List<CatalogStore.Change> changes = forgotten(existing.get());
-            changes.add(
-                    catalog.changelog().change("untrackUnshardedCollection", namespace.toString(), new BsonDocument()));
+            changes.add(catalog.changelogEntry("untrackUnshardedCollection", namespace.toString(), new BsonDocument()));
             catalog.store().commit(changes);
             catalog.forget(namespace);
             return null;
@@ -426,11 +420,8 @@ public final class CollectionChanges {
                 stored.put("max", key.bounds().complete(zone.getDocument("max")));
                 changes.add(new CatalogStore.Change.Put("tags", stored));
             }
-            changes.add(catalog.changelog()
-                    .change(
-                            "refineCollectionShardKey.end",
-                            namespace.toString(),
-                            new BsonDocument("newKey", key.describe())));
+            changes.add(catalog.changelogEntry(
+                    "refineCollectionShardKey.end", namespace.toString(), new BsonDocument("newKey", key.describe())));
             catalog.store().commit(changes);
             catalog.forget(namespace);
             return null;
@@ -474,12 +465,10 @@ public final class CollectionChanges {
                     catalog.store().tick());
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, whole.toBson()));
             changes.add(catalog.history().of(namespace, uuid, List.of(shard)));
-            changes.add(catalog.changelog()
-                    .change(
-                            form.unsplittable() ? "unshardCollection" : "shardCollection.end",
-                            namespace.toString(),
-                            new BsonDocument("shardKey", form.key().describe())
-                                    .append("shard", new BsonString(shard.name()))));
+            changes.add(catalog.changelogEntry(
+                    form.unsplittable() ? "unshardCollection" : "shardCollection.end",
+                    namespace.toString(),
+                    new BsonDocument("shardKey", form.key().describe()).append("shard", new BsonString(shard.name()))));
             catalog.store().commit(changes);
             catalog.forget(namespace);
             catalog.indexLocks().update(namespace, row.globalIndexes());
@@ -494,7 +483,7 @@ public final class CollectionChanges {
                     .commit(List.of(
                             new CatalogStore.Change.Delete(ClusterCatalog.DATABASES, new BsonString(name)),
                             catalog.history().of(name, List.of()),
-                            catalog.changelog().change("dropDatabase", name, new BsonDocument())));
+                            catalog.changelogEntry("dropDatabase", name, new BsonDocument())));
         }
     }
 }

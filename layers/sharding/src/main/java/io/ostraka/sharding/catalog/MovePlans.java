@@ -215,8 +215,8 @@ public final class MovePlans {
         catalog.store()
                 .commit(List.of(
                         new CatalogStore.Change.Put(PLANS, plan.toBson()),
-                        catalog.changelog()
-                                .change("moveChunk.start", plan.namespace().toString(), plan.brief())));
+                        catalog.changelogEntry(
+                                "moveChunk.start", plan.namespace().toString(), plan.brief())));
         hold(plan, ticket);
         return true;
     }
@@ -310,8 +310,8 @@ public final class MovePlans {
                 List.of(
                         new CatalogStore.Change.Put(
                                 PLANS, plan.decided(Decision.COMMITTED).toBson()),
-                        catalog.changelog()
-                                .change("moveChunk.commit", plan.namespace().toString(), log)));
+                        catalog.changelogEntry(
+                                "moveChunk.commit", plan.namespace().toString(), log)));
     }
 
     /**
@@ -360,8 +360,8 @@ public final class MovePlans {
                 .commit(List.of(
                         new CatalogStore.Change.Put(
                                 PLANS, plan.decided(Decision.ABORTED).toBson()),
-                        catalog.changelog()
-                                .change("moveChunk.error", plan.namespace().toString(), log)));
+                        catalog.changelogEntry(
+                                "moveChunk.error", plan.namespace().toString(), log)));
         return Decision.ABORTED;
     }
 
@@ -383,19 +383,11 @@ public final class MovePlans {
         catalog.store()
                 .commit(List.of(
                         new CatalogStore.Change.Delete(PLANS, new BsonBinary(id)),
-                        changelogEntry(plan.get(), plan.get().from(), "moveChunk.from", from),
-                        changelogEntry(plan.get(), plan.get().to(), "moveChunk.to", to)));
+                        catalog.changelogEntry(
+                                "moveChunk.from", plan.get().namespace().toString(), from),
+                        catalog.changelogEntry(
+                                "moveChunk.to", plan.get().namespace().toString(), to)));
         Optional.ofNullable(tickets.remove(id)).ifPresent(LockTable.Ticket::close);
-    }
-
-    /** Returns a changelog entry that is attributed to the shard, unless that has been removed. */
-    private CatalogStore.Change changelogEntry(MovePlan plan, ShardId shard, String what, BsonDocument details) {
-        String namespace = plan.namespace().toString();
-        return catalog.shards().stream()
-                .filter(row -> row.id().equals(shard))
-                .findFirst()
-                .map(row -> catalog.changelog().ofShard(row, what, namespace, details))
-                .orElseGet(() -> catalog.changelog().change(what, namespace, details));
     }
 
     private MovePlan require(UUID id) {

@@ -129,12 +129,10 @@ public final class Reshardings {
             catalog.store()
                     .commit(List.of(
                             new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
-                            catalog.changelog()
-                                    .change(
-                                            plan.purpose().word() + ".start",
-                                            plan.namespace().toString(),
-                                            new BsonDocument(
-                                                    "shardKey", plan.key().pattern()))));
+                            catalog.changelogEntry(
+                                    plan.purpose().word() + ".start",
+                                    plan.namespace().toString(),
+                                    new BsonDocument("shardKey", plan.key().pattern()))));
             return null;
         });
     }
@@ -229,12 +227,11 @@ public final class Reshardings {
             }
             changes.add(catalog.history().of(plan.namespace(), plan.newUuid(), plan.recipients()));
             plan.zones().forEach(zone -> changes.add(new CatalogStore.Change.Put("tags", zone)));
-            changes.add(catalog.changelog()
-                    .change(
-                            plan.purpose().word() + ".end",
-                            plan.namespace().toString(),
-                            new BsonDocument("shardKey", plan.key().pattern())
-                                    .append("numChunks", new BsonInt32(chunks.size()))));
+            changes.add(catalog.changelogEntry(
+                    plan.purpose().word() + ".end",
+                    plan.namespace().toString(),
+                    new BsonDocument("shardKey", plan.key().pattern())
+                            .append("numChunks", new BsonInt32(chunks.size()))));
             catalog.store().commit(changes);
             catalog.forget(plan.namespace());
             return null;
@@ -262,14 +259,12 @@ public final class Reshardings {
                 catalog.store()
                         .commit(List.of(
                                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
-                                catalog.changelog()
-                                        .change(
-                                                plan.isRevert()
-                                                        ? "finalizeReshardCollection"
-                                                        : plan.purpose().word() + ".error",
-                                                plan.namespace().toString(),
-                                                new BsonDocument(
-                                                        plan.isRevert() ? "reason" : "errmsg", new BsonString(why)))));
+                                catalog.changelogEntry(
+                                        plan.isRevert()
+                                                ? "finalizeReshardCollection"
+                                                : plan.purpose().word() + ".error",
+                                        plan.namespace().toString(),
+                                        new BsonDocument(plan.isRevert() ? "reason" : "errmsg", new BsonString(why)))));
             });
             return null;
         });
@@ -306,11 +301,10 @@ public final class Reshardings {
                 catalog.store()
                         .commit(List.of(
                                 new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, stored),
-                                catalog.changelog()
-                                        .change(
-                                                "revertReshardCollection.error",
-                                                revert.namespace().toString(),
-                                                new BsonDocument("errmsg", new BsonString(why)))));
+                                catalog.changelogEntry(
+                                        "revertReshardCollection.error",
+                                        revert.namespace().toString(),
+                                        new BsonDocument("errmsg", new BsonString(why)))));
             }
             return null;
         });

@@ -9,11 +9,13 @@ import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.ConfigIndexes;
 import io.ostraka.node.catalog.ListedOptions;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.command.support.FirstBatch;
 import io.ostraka.node.command.support.SnapshotOpener;
 import java.util.List;
+import java.util.stream.Stream;
 
 /**
  * {@code listIndexes}: a collection's indexes as a cursor. Those being built are not shown.
@@ -37,7 +39,10 @@ public final class ListIndexesCommand extends DeclaredCommand<ListIndexesRequest
         try (SnapshotOpener.Opened opened = reading.open(operation, namespace)) {
             ReadableCollection entry = opened.collection()
                     .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("ns does not exist: %s", namespace));
-            shown = ListedOptions.indexes(entry);
+            shown = Stream.concat(
+                            ListedOptions.indexes(entry).stream(),
+                            ConfigIndexes.unbuilt(entry).stream().map(ListedOptions::of))
+                    .toList();
         }
         return FirstBatch.of(shown, namespace.toString(), request.batchSize(), cursors, operation);
     }
