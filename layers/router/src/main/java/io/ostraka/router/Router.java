@@ -154,7 +154,7 @@ public final class Router implements AutoCloseable {
                     Collectors.toMap(
                             name -> name,
                             _ ->
-                                    "This is a router. Run the command on a replica set member; sh.status() lists their addresses"));
+                                    "It is not supported through mongos, the router. Run the command on a replica set member; sh.status() lists their addresses"));
 
     /** Makes it; nothing is asked of the cluster before a client does. */
     public Router(Parts parts) {

@@ -102,6 +102,7 @@ final class HelloCommand extends DeclaredCommand<HelloCommand.Request> {
                 topology.version(); // Read before the role, so that a concurrent change is reported again.
         BsonDocument reply = new BsonDocument();
         if (request.helloOk()) {
+            operation.client().connection().markHelloOk();
             reply.append("helloOk", BsonBoolean.TRUE);
         }
         boolean writable = role.isWritable();

@@ -193,7 +193,11 @@ public final class Dispatcher {
             return failed(
                     client,
                     writes,
-                    RetryLabels.on(DriverPhrases.avoid(refused, request), request, changeStream, writes));
+                    RetryLabels.on(
+                            DriverPhrases.avoid(DriverPhrases.forClient(refused, client), request),
+                            request,
+                            changeStream,
+                            writes));
         } catch (OutOfMemoryError e) {
             LogEvent.log(
                     LOG.atError(),

@@ -5,6 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Connection;
+import io.ostraka.core.operation.User;
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
@@ -25,6 +29,23 @@ class ClientErrorsTest {
                 .hasMessageNotContaining("server is closed");
         assertThat(DriverPhrases.avoid(ErrorCode.INTERRUPTED.because("operation was interrupted"), getMore))
                 .hasMessage("operation was interrupted");
+    }
+
+    @Test
+    void driversWithoutHelloOkAreToldNotMaster() {
+        Client driver = new Client(1, "driver", Optional.empty(), User.NOBODY, false, new Connection());
+        Client router = new Client(2, "router", Optional.empty(), User.CLUSTER, true, new Connection());
+        CommandException secondary = ErrorCode.NOT_PRIMARY_NO_SECONDARY_OK.because("not primary and secondaryOk=false");
+
+        assertThat(DriverPhrases.forClient(secondary, driver)).hasMessage("not master and slaveOk=false");
+        assertThat(DriverPhrases.forClient(ErrorCode.NOT_WRITABLE_PRIMARY.because("stepped down"), driver))
+                .hasMessage("not master: stepped down");
+        assertThat(DriverPhrases.forClient(ErrorCode.BAD_VALUE.because("not primary"), driver))
+                .hasMessage("not primary");
+        assertThat(DriverPhrases.forClient(secondary, router)).isSameAs(secondary);
+
+        driver.connection().markHelloOk();
+        assertThat(DriverPhrases.forClient(secondary, driver)).isSameAs(secondary);
     }
 
     @Test

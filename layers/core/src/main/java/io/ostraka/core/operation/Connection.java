@@ -24,6 +24,7 @@ public final class Connection {
     private volatile boolean proxied;
     private volatile boolean greeted;
     private volatile boolean loadBalanced;
+    private volatile boolean helloOk;
     private volatile String serverName = "";
     /** A race only repeats a binding. */
     private @Nullable Binding lastSession;
@@ -88,6 +89,15 @@ public final class Connection {
         greeted = true;
         loadBalanced = proxied && requested;
         return loadBalanced;
+    }
+
+    /** Whether the client sent {@code helloOk}, and so understands errors that say "primary" instead of "master". */
+    public boolean isHelloOk() {
+        return helloOk;
+    }
+
+    public void markHelloOk() {
+        helloOk = true;
     }
 
     public boolean isAuthenticated() {

@@ -222,8 +222,9 @@ public final class ChunkCommands {
             byte[] at = key.bounds().encode(middle);
             if (Arrays.equals(at, key.highest())
                     || Arrays.equals(holding(request.namespace, at).range().min(), at)) {
+                // MongoDB sends no code here, so programs match on its phrase.
                 throw CANNOT_SPLIT.because(
-                        "new split key %s is a boundary of a chunk of '%s' already", middle, request.namespace);
+                        "new split key %s is a boundary key of existing chunk of '%s'", middle, request.namespace);
             }
             services.splits().split(request.namespace, Optional.empty(), List.of(middle));
             ColocationGroup.of(services.catalog(), request.namespace)
