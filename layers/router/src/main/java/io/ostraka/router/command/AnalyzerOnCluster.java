@@ -38,11 +38,11 @@ public final class AnalyzerOnCluster {
         this.settings = settings;
     }
 
-    List<Command<?>> commands(AggregateOnCluster aggregate) {
+    List<Command<?>> commands(PipelineRunner pipelines) {
         return List.of(
                 ShardingSpecs.ANALYZE_SHARD_KEY
                         .withParser(AnalyzerRequests.Analyze::parse)
-                        .handle((request, operation) -> analyze(request, aggregate, operation)),
+                        .handle((request, operation) -> analyze(request, pipelines, operation)),
                 ShardingSpecs.CONFIGURE_QUERY_ANALYZER
                         .withParser(AnalyzerRequests.Configure::parse)
                         .handleRaw(this::configure));
@@ -67,12 +67,12 @@ public final class AnalyzerOnCluster {
         }
     }
 
-    private BsonDocument analyze(AnalyzerRequests.Analyze request, AggregateOnCluster aggregate, Operation operation) {
+    private BsonDocument analyze(AnalyzerRequests.Analyze request, PipelineRunner pipelines, Operation operation) {
         KeySummary summary = summarize(request.namespace(), request.indexedKey(), Long.MAX_VALUE, operation);
         return new ShardKeyAnalyzer(
                         request.key(),
                         summary,
-                        pipeline -> aggregate.read(request.namespace(), pipeline, operation),
+                        pipeline -> pipelines.read(request.namespace(), pipeline, operation),
                         services.context(operation))
                 .analyze(
                         request.sampleSize(summary.documents()),

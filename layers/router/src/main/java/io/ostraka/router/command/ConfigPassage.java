@@ -3,7 +3,6 @@ package io.ostraka.router.command;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 
 import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -32,11 +31,15 @@ final class ConfigPassage {
      * @throws io.ostraka.core.error.CommandException 73 for {@code local}, which every member has its own
      */
     static boolean concerns(String database) {
+        rejectLocal(database);
+        return database.equals("config") || database.equals("admin");
+    }
+
+    static void rejectLocal(String database) {
         if (database.equals("local")) {
             throw INVALID_NAMESPACE.because(
                     "The 'local' database is not available through a router. Connect directly to a member.");
         }
-        return database.equals("config") || database.equals("admin");
     }
 
     /** Rejects a statement of a transaction on the config servers' databases, where it would commit at once. */
@@ -86,23 +89,16 @@ final class ConfigPassage {
                 services.clock());
     }
 
-    /** Forwards a {@code find} and applies its cursor options to the router's cursor. */
-    RawDocument find(FindRequest request, Operation operation) {
-        return services.cursors()
-                .open(
-                        cursor(request.database(), forwarded(operation), request.tailable(), operation),
-                        request.namespace(),
-                        BatchReply.first(request.namespace(), request.firstBatch()),
-                        request.singleBatch(),
-                        request.noCursorTimeout(),
-                        operation);
+    /** Forwards the client's command, which opens a cursor. The caller closes it. */
+    MergedCursor forwardCursor(boolean tailable, Operation operation) {
+        return cursor(operation.database(), forwarded(operation), tailable, operation);
     }
 
     /** Passes a command on that opens a cursor; the client gets one of this router's. */
     RawDocument open(Operation operation, String namespace, int firstBatch) {
         return services.cursors()
                 .open(
-                        cursor(operation.database(), forwarded(operation), operation),
+                        forwardCursor(false, operation),
                         namespace,
                         BatchReply.first(namespace, firstBatch),
                         false,

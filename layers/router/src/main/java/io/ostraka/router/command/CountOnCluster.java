@@ -9,104 +9,96 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.expression.Variables;
-import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.router.gather.GlobalIndexLookup;
-import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.routing.Routing;
-import io.ostraka.router.target.Target;
-import java.util.List;
-import java.util.Optional;
+import io.ostraka.router.gather.PlanExecutor;
+import io.ostraka.router.gather.RouterContexts;
+import io.ostraka.router.plan.RouterPlan;
+import io.ostraka.router.plan.RouterQuery;
+import java.util.Objects;
 import java.util.Set;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /**
- * {@code count} on a cluster: the sum of the shards' counts. Of several shards each counts up to skip and limit
- * together; what is skipped is taken off the sum here.
+ * Implements {@code count} on a router. Several shards each count up to the sum of skip and limit, and the router applies
+ * both to the total.
  */
+@NullMarked
 final class CountOnCluster extends DeclaredCommand<CountRequest> {
-    private final ClusterServices services;
+    private final NameResolver names;
+    private final PlanExecutor executor;
     private final ConfigPassage config;
-    private final AggregateOnCluster aggregate;
+    private final PipelineRunner pipelines;
+    private final RouterContexts contexts;
 
-    /** @param aggregate reads views */
-    CountOnCluster(ClusterServices services, AggregateOnCluster aggregate) {
+    CountOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, PipelineRunner pipelines, RouterContexts contexts) {
         super(CrudSpecs.COUNT);
-        this.aggregate = aggregate;
-        this.services = services;
-        this.config = new ConfigPassage(services);
+        this.names = names;
+        this.executor = executor;
+        this.config = config;
+        this.pipelines = pipelines;
+        this.contexts = contexts;
     }
 
     @Override
     public RawDocument run(CountRequest request, Operation operation) {
-        if (ConfigPassage.concerns(request.database())) {
-            return config.run(operation, true);
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        return names.read(namespace, operation, name -> switch (name) {
+            case ResolvedName.ConfigCollection _ -> config.run(operation, true);
+            case ResolvedName.View view -> reply(countView(request, view, operation));
+            case ResolvedName.UserCollection _ -> {
+                var _ = contexts.queryTime(operation); // Gives all shards the same $$NOW.
+                yield executor.read(namespace, query(request), operation, plan -> reply(count(request, plan, operation)));
+            }
+        });
+    }
+
+    static RouterQuery.Read query(CountRequest request) {
+        return new RouterQuery.Read(FilterParser.parseQuery(request.query(), Variables.NONE), request.collation());
+    }
+
+    /** Builds a shard's command from the client's. */
+    static RawBuilder shardCommand(CountRequest request, RouterPlan plan, RawDocument original) {
+        if (plan instanceof RouterPlan.OneShard) {
+            return Forward.without(original, Set.of());
         }
-        long total = ShownView.reading(
-                services,
-                request.namespace(),
-                operation,
-                () -> ofCollection(request, operation),
-                view -> ofView(request, view, operation));
-        return new RawBuilder().put("n", number(total)).build();
-    }
-
-    private long ofView(CountRequest request, ShownView view, Operation operation) {
-        try (DocumentStream counted = aggregate.documents(AggregateRequest.of(request), view, operation)) {
-            RawDocument row = counted.next();
-            return row == null ? 0 : row.get("n").asNumber().longValue();
+        RawBuilder command = Forward.without(original, Set.of("skip", "limit"));
+        long limit = request.limit() + request.skip();
+        if (request.limit() > 0 && limit > 0) {
+            command.put("limit", limit);
         }
+        return command;
     }
 
-    private long ofCollection(CountRequest request, Operation operation) {
-        var _ = services.queryTime(operation);
-        Filter filter = FilterParser.parseQuery(request.query(), Variables.NONE);
-        return services.retry()
-                .run(
-                        new Namespace(request.database(), request.collection()),
-                        operation,
-                        routing -> count(request, filter, routing, operation));
-    }
-
-    private static BsonValue number(long total) {
-        return total <= Integer.MAX_VALUE ? new BsonInt32((int) total) : new BsonInt64(total);
-    }
-
-    private long count(CountRequest request, Filter filter, Routing routing, Operation operation) {
-        Target target = new GlobalIndexLookup(services, routing, operation)
-                .forRead(filter, request.collation(), Optional.empty());
-        boolean several = target.shards().size() > 1;
-        List<ShardRequest> requests = target.shards().stream()
-                .map(shard -> ShardRequest.read(
-                        shard,
-                        target.pin(routing.addVersions(body(request, several, operation.request()), shard)
-                                .build())))
-                .toList();
+    private long count(CountRequest request, RouterPlan plan, Operation operation) {
         long sum = 0;
-        for (RawDocument reply : services.gather().replies(request.database(), requests, operation)) {
-            sum += reply.find("n").value().asNumber().longValue();
+        for (RawDocument reply : executor.send(plan, () -> shardCommand(request, plan, operation.request()), operation)) {
+            sum += countIn(reply);
         }
-        if (!several) {
+        if (plan instanceof RouterPlan.OneShard) {
             return sum;
         }
-        long left = Math.max(0, sum - request.skip());
-        return request.limit() == 0 ? left : Math.min(left, request.limit());
+        long remaining = Math.max(0, sum - request.skip());
+        return request.limit() == 0 ? remaining : Math.min(remaining, request.limit());
     }
 
-    static RawBuilder body(CountRequest request, boolean several, RawDocument sent) {
-        if (!several) {
-            return Forward.without(sent, Set.of());
+    private long countView(CountRequest request, ResolvedName.View view, Operation operation) {
+        try (DocumentStream counted = pipelines.stream(AggregateRequest.of(request), view, operation)) {
+            RawDocument result = counted.next();
+            return result == null ? 0 : countIn(result);
         }
-        RawBuilder body = Forward.without(sent, Set.of("skip", "limit"));
-        long most = request.limit() + request.skip();
-        if (request.limit() > 0 && most > 0) {
-            body.put("limit", most);
-        }
-        return body;
+    }
+
+    private static long countIn(RawDocument result) {
+        return Objects.requireNonNull(result.get("n")).asNumber().longValue();
+    }
+
+    private static RawDocument reply(long count) {
+        BsonValue n = count <= Integer.MAX_VALUE ? new BsonInt32((int) count) : new BsonInt64(count);
+        return new RawBuilder().put("n", n).build();
     }
 }

@@ -8,83 +8,73 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.DistinctValues;
 import io.ostraka.query.expression.Variables;
-import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.DocumentStream;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.router.gather.GlobalIndexLookup;
-import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.routing.Routing;
-import io.ostraka.router.target.Target;
+import io.ostraka.router.gather.PlanExecutor;
+import io.ostraka.router.gather.RouterContexts;
+import io.ostraka.router.plan.RouterPlan;
+import io.ostraka.router.plan.RouterQuery;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
-/** {@code distinct} on a cluster: the union of the shards' values, each once, in the order of values. */
+/** Implements {@code distinct} on a router, as the sorted union of the shards' values. */
+@NullMarked
 final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
-    private final ClusterServices services;
+    private final NameResolver names;
+    private final PlanExecutor executor;
     private final ConfigPassage config;
-    private final AggregateOnCluster aggregate;
+    private final PipelineRunner pipelines;
+    private final RouterContexts contexts;
 
-    /** @param aggregate reads views */
-    DistinctOnCluster(ClusterServices services, AggregateOnCluster aggregate) {
+    DistinctOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, PipelineRunner pipelines, RouterContexts contexts) {
         super(CrudSpecs.DISTINCT);
-        this.aggregate = aggregate;
-        this.services = services;
-        this.config = new ConfigPassage(services);
+        this.names = names;
+        this.executor = executor;
+        this.config = config;
+        this.pipelines = pipelines;
+        this.contexts = contexts;
     }
 
     @Override
     public RawDocument run(DistinctRequest request, Operation operation) {
-        if (ConfigPassage.concerns(request.database())) {
-            return config.run(operation, true);
-        }
-        return ShownView.reading(
-                services,
-                request.namespace(),
-                operation,
-                () -> ofCollection(request, operation),
-                view -> ofView(request, view, operation));
-    }
-
-    private RawDocument ofView(DistinctRequest request, ShownView view, Operation operation) {
-        try (DistinctValues values = new DistinctValues(
-                        FieldPath.of(request.key()), services.context(operation).with(view.collation()));
-                DocumentStream shown = aggregate.documents(AggregateRequest.of(request), view, operation)) {
-            for (RawDocument document = shown.next(); document != null; document = shown.next()) {
-                values.add(document);
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        return names.read(namespace, operation, name -> switch (name) {
+            case ResolvedName.ConfigCollection _ -> config.run(operation, true);
+            case ResolvedName.View view -> valuesOfView(request, view, operation);
+            case ResolvedName.UserCollection _ -> {
+                var _ = contexts.queryTime(operation); // Gives all shards the same $$NOW.
+                yield executor.read(namespace, query(request), operation, plan -> values(request, plan, operation));
             }
-            return values.reply();
-        }
+        });
     }
 
-    private RawDocument ofCollection(DistinctRequest request, Operation operation) {
-        var _ = services.queryTime(operation);
-        Filter filter = FilterParser.parseQuery(request.query(), Variables.NONE);
-        return services.retry()
-                .run(
-                        new Namespace(request.database(), request.collection()),
-                        operation,
-                        routing -> values(request, filter, routing, operation));
+    static RouterQuery.Read query(DistinctRequest request) {
+        return new RouterQuery.Read(FilterParser.parseQuery(request.query(), Variables.NONE), request.collation());
     }
 
-    private RawDocument values(DistinctRequest request, Filter filter, Routing routing, Operation operation) {
-        Target target = new GlobalIndexLookup(services, routing, operation)
-                .forRead(filter, request.collation(), Optional.empty());
-        List<ShardRequest> requests = target.shards().stream()
-                .map(shard -> ShardRequest.read(
-                        shard,
-                        target.pin(routing.addVersions(Forward.of(operation), shard)
-                                .build())))
-                .toList();
-        List<RawDocument> replies = services.gather().replies(request.database(), requests, operation);
-        try (DistinctValues union = new DistinctValues(
-                FieldPath.of(request.key()),
-                services.context(operation).with(routing.collation(request.collation())))) {
+    private RawDocument values(DistinctRequest request, RouterPlan plan, Operation operation) {
+        List<RawDocument> replies = executor.send(plan, () -> Forward.of(operation), operation);
+        try (DistinctValues union = newUnion(request, plan.collation(), operation)) {
             replies.forEach(union::addReply);
             return union.reply();
         }
+    }
+
+    private RawDocument valuesOfView(DistinctRequest request, ResolvedName.View view, Operation operation) {
+        try (DistinctValues union = newUnion(request, view.collation(), operation);
+                DocumentStream documents = pipelines.stream(AggregateRequest.of(request), view, operation)) {
+            for (RawDocument document = documents.next(); document != null; document = documents.next()) {
+                union.add(document);
+            }
+            return union.reply();
+        }
+    }
+
+    private DistinctValues newUnion(DistinctRequest request, Collation collation, Operation operation) {
+        return new DistinctValues(FieldPath.of(request.key()), contexts.create(operation).with(collation));
     }
 }

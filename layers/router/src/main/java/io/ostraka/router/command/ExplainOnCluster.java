@@ -1,9 +1,5 @@
 package io.ostraka.router.command;
 
-import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_FOUND;
-import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
-
-import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.read.AggregateRequest;
@@ -18,50 +14,57 @@ import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.expression.Variables;
-import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.HybridSearch;
 import io.ostraka.query.stage.Stage;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.router.gather.GlobalIndexLookup;
-import io.ostraka.router.gather.ShardRequest;
-import io.ostraka.router.routing.Routing;
-import io.ostraka.router.target.Target;
-import java.util.ArrayList;
+import io.ostraka.router.gather.PlanExecutor;
+import io.ostraka.router.gather.RouterContexts;
+import io.ostraka.router.plan.RouterPlan;
+import io.ostraka.router.plan.RouterQuery;
+import io.ostraka.router.write.RoutedWrites;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Function;
+import java.util.function.Supplier;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * {@code explain} on a cluster: which shards a command goes to, why it goes to all where it does, and what each would
- * do.
- */
+/** Implements {@code explain} on a router: obtains the command's plan, and asks the plan's shards to explain their part. */
+@NullMarked
 final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
-    /** A command made ready for explaining on shards. */
+    /**
+     * A command other than {@code aggregate}, in the terms that its implementation gives the executor.
+     *
+     * @param onView the equivalent pipeline, for a command that can read a view
+     */
     private record Explained(
             Namespace namespace,
-            Filter filter,
-            Optional<RawDocument> collation,
+            RouterQuery query,
             ExplainReply.Kind kind,
-            RawDocument whole,
-            RawDocument part) {}
+            Function<RouterPlan, RawBuilder> shardCommand,
+            Optional<Supplier<AggregateRequest>> onView) {}
 
-    private final ClusterServices services;
+    private final NameResolver names;
+    private final PlanExecutor executor;
     private final ConfigPassage config;
+    private final RoutedWrites writes;
+    private final RouterContexts contexts;
     private final ExplainReply replies;
 
-    ExplainOnCluster(ClusterServices services, ProcessInfo process) {
+    ExplainOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, RoutedWrites writes, RouterContexts contexts, ExplainReply replies) {
         super(CrudSpecs.EXPLAIN);
-        this.services = services;
-        this.config = new ConfigPassage(services);
-        this.replies = new ExplainReply(services, process);
+        this.names = names;
+        this.executor = executor;
+        this.config = config;
+        this.writes = writes;
+        this.contexts = contexts;
+        this.replies = replies;
     }
 
     @Override
@@ -69,46 +72,150 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         if (ConfigPassage.concerns(request.database())) {
             return config.run(operation, true);
         }
-        String name = request.command().firstName();
-        if ("aggregate".equals(name)) {
-            AggregateRequest aggregate = AggregateRequest.parse(explaining(request));
-            return aggregate(aggregate, request.command(), request.verbosity(), operation);
+        String command = request.command().firstName();
+        if ("aggregate".equals(command)) {
+            return aggregate(AggregateRequest.parse(withExplainOption(request)), request.command(), request.verbosity(), operation);
         }
-        if ("mapReduce".equalsIgnoreCase(name)) {
+        if ("mapReduce".equalsIgnoreCase(command)) {
             MapReduceRequest mapReduce = MapReduceRequest.parse(request.fields());
             return aggregate(
-                    AggregateRequest.parse(mapReduce.aggregateFields()),
-                    mapReduce.aggregate(),
-                    request.verbosity(),
-                    operation);
+                    AggregateRequest.parse(mapReduce.aggregateFields()), mapReduce.aggregate(), request.verbosity(), operation);
         }
-        Explained explained = explained(request, services.context(operation));
-        return ShownView.reading(
-                () -> services.retry()
-                        .run(
-                                explained.namespace(),
-                                operation,
-                                routing -> explain(explained, request, routing, operation)),
-                view -> ofView(request, view, operation));
+        Explained explained = parse(request, operation);
+        return names.read(explained.namespace(), operation, name -> {
+            if (!(name instanceof ResolvedName.View view)) {
+                return explainCommand(explained, request, operation);
+            }
+            Supplier<AggregateRequest> pipeline = explained.onView()
+                    .orElseThrow(() -> ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                            "Namespace %s is a view, not a collection", explained.namespace()));
+            return explainView(pipeline.get(), view, request.verbosity(), operation);
+        });
     }
 
-    private RawDocument ofView(ExplainRequest request, ShownView view, Operation operation) {
+    /** Answers an {@code aggregate} with the option {@code explain}. */
+    RawDocument aggregate(AggregateRequest request, Operation operation) {
+        return ConfigPassage.concerns(request.database())
+                ? config.run(operation, true)
+                : aggregate(request, operation.request(), ExplainRequest.Verbosity.QUERY_PLANNER, operation);
+    }
+
+    private RawDocument aggregate(
+            AggregateRequest original, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
+        AggregateRequest request = original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
+        if (WatchOnCluster.concerns(request)) {
+            throw ErrorCode.COMMAND_NOT_SUPPORTED.because("explain of a change stream is not supported by this version");
+        }
+        return names.read(
+                PipelineRunner.namespace(request),
+                operation,
+                name -> name instanceof ResolvedName.View view
+                        ? explainView(request, view, verbosity, operation)
+                        : explainPipeline(request, command, verbosity, operation));
+    }
+
+    private RawDocument explainView(
+            AggregateRequest request, ResolvedName.View view, ExplainRequest.Verbosity verbosity, Operation operation) {
+        AggregateRequest expanded = view.expand(request, operation);
+        return explainPipeline(expanded, Sent.command(expanded, operation), verbosity, operation);
+    }
+
+    private RawDocument explainPipeline(
+            AggregateRequest request, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
+        Namespace namespace = PipelineRunner.namespace(request);
+        Pipeline pipeline = Pipeline.optimized(request.pipeline(), Variables.of(request.let(), contexts.create(operation)));
+        PipelineRunner.checkPermit(namespace, pipeline, request.pipeline(), operation);
+        RouterQuery.Aggregate query = new RouterQuery.Aggregate(
+                pipeline, request.pipeline(), request.collation(), RouterQuery.JoinPushdown.ALL, Optional.empty());
+        return executor.explain(namespace, query, operation, plan -> {
+            Pipeline onShards = plan instanceof RouterPlan.SplitPipeline split ? split.split().shards() : pipeline;
+            RawBuilder shardCommand = Forward.without(command, Set.of("pipeline", "cursor", "explain"))
+                    .put("pipeline", Stage.toBson(onShards.stages()))
+                    .openDocument("cursor")
+                    .close();
+            return replies.aggregate(query, plan, askShards(plan, shardCommand.build(), verbosity, operation), command, operation);
+        });
+    }
+
+    private RawDocument explainCommand(Explained explained, ExplainRequest request, Operation operation) {
+        operation.client().permit().check(explained.namespace());
+        return executor.explain(explained.namespace(), explained.query(), operation, plan -> {
+            RawDocument shardCommand = explained.shardCommand().apply(plan).build();
+            return replies.command(
+                    explained.kind(), plan, askShards(plan, shardCommand, request.verbosity(), operation), request, operation);
+        });
+    }
+
+    private List<RawDocument> askShards(
+            RouterPlan plan, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
+        return executor.send(
+                plan,
+                () -> new RawBuilder(command.size() + 256).put("explain", command).put("verbosity", verbosity.word()),
+                operation);
+    }
+
+    private Explained parse(ExplainRequest request, Operation operation) {
         Fields fields = request.fields();
-        AggregateRequest over = switch (String.valueOf(request.command().firstName())) {
-            case "find" -> AggregateRequest.of(FindRequest.parse(fields));
-            case "count" -> AggregateRequest.of(CountRequest.parse(fields));
-            case "distinct" -> AggregateRequest.of(DistinctRequest.parse(fields));
+        RawDocument command = request.command();
+        RunContext context = contexts.create(operation);
+        return switch (String.valueOf(command.firstName())) {
+            case "find" -> {
+                FindRequest find = FindRequest.parse(fields);
+                RouterQuery.Read query = FindOnCluster.query(find, context);
+                yield new Explained(
+                        new Namespace(find.database(), find.collection()),
+                        query,
+                        find.sort().isEmpty() ? ExplainReply.Kind.READ : ExplainReply.Kind.SORTED,
+                        plan -> FindOnCluster.shardCommand(find, query.filter(), plan, command),
+                        Optional.of(() -> AggregateRequest.of(find)));
+            }
+            case "count" -> {
+                CountRequest count = CountRequest.parse(fields);
+                yield new Explained(
+                        new Namespace(count.database(), count.collection()),
+                        CountOnCluster.query(count),
+                        ExplainReply.Kind.READ,
+                        plan -> CountOnCluster.shardCommand(count, plan, command),
+                        Optional.of(() -> AggregateRequest.of(count)));
+            }
+            case "distinct" -> {
+                DistinctRequest distinct = DistinctRequest.parse(fields);
+                yield new Explained(
+                        new Namespace(distinct.database(), distinct.collection()),
+                        DistinctOnCluster.query(distinct),
+                        ExplainReply.Kind.READ,
+                        _ -> Forward.without(command, Set.of()),
+                        Optional.of(() -> AggregateRequest.of(distinct)));
+            }
+            case "update" -> {
+                UpdateRequest update = UpdateRequest.parse(fields);
+                yield write(request, update.collection(), writes.firstQuery(update, operation));
+            }
+            case "delete" -> {
+                DeleteRequest delete = DeleteRequest.parse(fields);
+                yield write(request, delete.collection(), writes.firstQuery(delete, operation));
+            }
+            case "findAndModify", "findandmodify" -> {
+                FindAndModifyRequest modify = FindAndModifyRequest.parse(fields);
+                yield write(request, modify.collection(), writes.query(modify, command, operation));
+            }
             default ->
-                throw COMMAND_NOT_SUPPORTED_ON_VIEW.because(
-                        "%s is a view, not a collection",
-                        request.command().get(request.command().firstName()));
+                throw ErrorCode.COMMAND_NOT_FOUND.because("Explain failed due to unknown command: %s", command.firstName());
         };
-        AggregateRequest under = view.under(over, operation);
-        return overCollection(under, Sent.command(under, operation), request.verbosity(), operation);
     }
 
-    /** The fields of an aggregate, which is its own explain's option. */
-    private static Fields explaining(ExplainRequest request) {
+    private static Explained write(ExplainRequest request, String collection, RouterQuery.Write query) {
+        var _ = query.filter().get(); // An invalid filter is an error even if the database does not exist.
+        return new Explained(
+                new Namespace(request.database(), collection),
+                query,
+                ExplainReply.Kind.WRITE,
+                _ -> Forward.without(request.command(), Set.of()),
+                Optional.empty());
+    }
+
+    /** Adds the option {@code explain} to an aggregate, which then needs no {@code cursor}. */
+    private static Fields withExplainOption(ExplainRequest request) {
         RawDocument command = request.command().find("explain") != null
                 ? request.command()
                 : new RawBuilder()
@@ -116,175 +223,5 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                         .put("explain", true)
                         .build();
         return new ExplainRequest(request.database(), command, request.verbosity()).fields();
-    }
-
-    RawDocument aggregate(AggregateRequest request, Operation operation) {
-        if (ConfigPassage.concerns(request.database())) {
-            return config.run(operation, true);
-        }
-        return aggregate(request, operation.request(), ExplainRequest.Verbosity.QUERY_PLANNER, operation);
-    }
-
-    private RawDocument aggregate(
-            AggregateRequest asked, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
-        AggregateRequest request = asked.withPipeline(HybridSearch.expand(asked.collection(), asked.pipeline()));
-        AggregateOnCluster.refuseChangeStreams(request.pipeline());
-        return ShownView.reading(() -> overCollection(request, sent, verbosity, operation), view -> {
-            AggregateRequest under = view.under(request, operation);
-            return overCollection(under, Sent.command(under, operation), verbosity, operation);
-        });
-    }
-
-    private RawDocument overCollection(
-            AggregateRequest request, RawDocument sent, ExplainRequest.Verbosity verbosity, Operation operation) {
-        Pipeline pipeline =
-                Pipeline.optimized(request.pipeline(), Variables.of(request.let(), services.context(operation)));
-        Namespace namespace = AggregateOnCluster.namespace(request);
-        return services.retry().run(namespace, operation, routing -> {
-            Target target = new GlobalIndexLookup(services, routing, operation).explain(pipeline, request.collation());
-            Function<Optional<Pipeline.Split>, RawDocument> explain = split -> {
-                RawBuilder command = Forward.without(sent, Set.of("pipeline", "cursor", "explain"));
-                command.put(
-                        "pipeline",
-                        Stage.toBson(split.map(Pipeline.Split::shards)
-                                .orElse(pipeline)
-                                .stages()));
-                RawDocument forShards = command.openDocument("cursor").close().build();
-                Optional<String> whyBroadcast = target.whyBroadcast()
-                        .or(() -> new JoinBroadcasts(services, namespace.database(), operation)
-                                .firstReason(request.pipeline(), request.collation()));
-                return replies.aggregate(
-                        target,
-                        whyBroadcast,
-                        split,
-                        ask(routing, target, forShards, verbosity, operation),
-                        sent,
-                        operation);
-            };
-            if (!pipeline.readsOthers()) {
-                return explain.apply(
-                        target.shards().size() > 1
-                                ? Optional.of(routing.split(pipeline, request.collation()))
-                                : Optional.empty());
-            }
-            return ColocatedJoins.attempt(
-                            services, routing, request.pipeline(), operation, () -> explain.apply(Optional.empty()))
-                    .or(() -> ColocatedJoins.onShardKey(
-                            services,
-                            routing,
-                            pipeline,
-                            request.collation(),
-                            operation,
-                            split -> explain.apply(Optional.of(split))))
-                    .orElseGet(() -> explain.apply(Optional.of(routing.split(pipeline, request.collation()))));
-        });
-    }
-
-    private static Explained explained(ExplainRequest request, RunContext context) {
-        Fields fields = request.fields();
-        RawDocument command = request.command();
-        switch (String.valueOf(command.firstName())) {
-            case "find" -> {
-                FindRequest find = FindRequest.parse(fields);
-                Filter filter = FilterParser.parseQuery(find.filter(), Variables.of(find.let(), context));
-                return new Explained(
-                        new Namespace(find.database(), find.collection()),
-                        filter,
-                        find.collation(),
-                        find.sort().isEmpty() ? ExplainReply.Kind.READ : ExplainReply.Kind.SORTED,
-                        FindOnCluster.body(find, filter, false, command).build(),
-                        FindOnCluster.body(find, filter, true, command).build());
-            }
-            case "count" -> {
-                CountRequest count = CountRequest.parse(fields);
-                return new Explained(
-                        new Namespace(count.database(), count.collection()),
-                        FilterParser.parseQuery(count.query(), Variables.NONE),
-                        count.collation(),
-                        ExplainReply.Kind.READ,
-                        CountOnCluster.body(count, false, command).build(),
-                        CountOnCluster.body(count, true, command).build());
-            }
-            case "distinct" -> {
-                DistinctRequest distinct = DistinctRequest.parse(fields);
-                return whole(
-                        distinct.database(),
-                        distinct.collection(),
-                        FilterParser.parseQuery(distinct.query(), Variables.NONE),
-                        distinct.collation(),
-                        ExplainReply.Kind.READ,
-                        command);
-            }
-            case "update" -> {
-                UpdateRequest update = UpdateRequest.parse(fields);
-                RawDocument filter = update.statements().getFirst().filter();
-                return whole(
-                        update.database(),
-                        update.collection(),
-                        FilterParser.parseQuery(filter, Variables.of(update.let(), context)),
-                        update.statements().getFirst().collation(),
-                        ExplainReply.Kind.WRITE,
-                        command);
-            }
-            case "delete" -> {
-                DeleteRequest delete = DeleteRequest.parse(fields);
-                RawDocument filter = delete.statements().getFirst().filter();
-                return whole(
-                        delete.database(),
-                        delete.collection(),
-                        FilterParser.parseQuery(filter, Variables.of(delete.let(), context)),
-                        delete.statements().getFirst().collation(),
-                        ExplainReply.Kind.WRITE,
-                        command);
-            }
-            case "findAndModify", "findandmodify" -> {
-                FindAndModifyRequest modify = FindAndModifyRequest.parse(fields);
-                return whole(
-                        modify.database(),
-                        modify.collection(),
-                        FilterParser.parseQuery(modify.query(), Variables.of(modify.let(), context)),
-                        modify.collation(),
-                        ExplainReply.Kind.WRITE,
-                        command);
-            }
-            default ->
-                throw COMMAND_NOT_FOUND.because("Explain failed due to unknown command: %s", command.firstName());
-        }
-    }
-
-    private static Explained whole(
-            String database,
-            String collection,
-            Filter filter,
-            Optional<RawDocument> collation,
-            ExplainReply.Kind kind,
-            RawDocument command) {
-        RawDocument body = Forward.without(command, Set.of()).build();
-        return new Explained(new Namespace(database, collection), filter, collation, kind, body, body);
-    }
-
-    private RawDocument explain(Explained explained, ExplainRequest request, Routing routing, Operation operation) {
-        Target target =
-                new GlobalIndexLookup(services, routing, operation).explain(explained.filter(), explained.collation());
-        RawDocument command = target.shards().size() > 1 ? explained.part() : explained.whole();
-        List<RawDocument> answers = ask(routing, target, command, request.verbosity(), operation);
-        return replies.command(explained.kind(), target, answers, request, operation);
-    }
-
-    private List<RawDocument> ask(
-            Routing routing,
-            Target target,
-            RawDocument command,
-            ExplainRequest.Verbosity verbosity,
-            Operation operation) {
-        operation.client().permit().check(routing.namespace());
-        List<ShardRequest> requests = new ArrayList<>();
-        target.shards().forEach(shard -> {
-            RawBuilder explain =
-                    new RawBuilder(command.size() + 256).put("explain", command).put("verbosity", verbosity.word());
-            requests.add(
-                    ShardRequest.read(shard, routing.addVersions(explain, shard).build()));
-        });
-        return services.gather().replies(operation.database(), requests, operation);
     }
 }

@@ -7,8 +7,10 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.stage.Stage;
-import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.target.Target;
+import io.ostraka.router.plan.RouterPlan;
+import io.ostraka.router.plan.RouterQuery;
+import io.ostraka.router.remote.Shards;
+import io.ostraka.router.routing.RoutingCache;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -30,21 +32,22 @@ final class ExplainReply {
         WRITE
     }
 
-    private final ClusterServices services;
+    private final Shards registry;
+    private final RoutingCache cache;
     private final ProcessInfo process;
 
-    ExplainReply(ClusterServices services, ProcessInfo process) {
-        this.services = services;
+    ExplainReply(Shards registry, RoutingCache cache, ProcessInfo process) {
+        this.registry = registry;
+        this.cache = cache;
         this.process = process;
     }
 
-    RawDocument command(
-            Kind kind, Target target, List<RawDocument> answers, ExplainRequest request, Operation operation) {
-        String stage = stage(kind, target);
+    RawDocument command(Kind kind, RouterPlan plan, List<RawDocument> answers, ExplainRequest request, Operation operation) {
+        String stage = stage(kind, plan);
         BsonArray plans = new BsonArray();
         BsonArray executions = new BsonArray();
         long[] totals = new long[4];
-        Iterator<ShardId> shards = target.shards().iterator();
+        Iterator<ShardId> shards = plan.shards().iterator();
         for (RawDocument answer : answers) {
             ShardId shard = shards.next();
             BsonDocument explained = answer.toBson();
@@ -54,8 +57,7 @@ final class ExplainReply {
             }
         }
         BsonDocument winning = new BsonDocument("stage", new BsonString(stage)).append("shards", plans);
-        winning.putAll(target.explanation());
-        target.whyBroadcast().ifPresent(why -> winning.append("whyBroadcast", new BsonString(why)));
+        winning.putAll(TargetingExplanation.of(plan.selection(), true));
         BsonDocument reply = new BsonDocument(
                 "queryPlanner",
                 new BsonDocument("mongosPlannerVersion", new BsonInt32(1)).append("winningPlan", winning));
@@ -65,11 +67,11 @@ final class ExplainReply {
         return RawDocument.of(closing(reply, request.command()));
     }
 
-    private static String stage(Kind kind, Target target) {
+    private static String stage(Kind kind, RouterPlan plan) {
         return switch (kind) {
             case WRITE -> "SHARD_WRITE";
-            case READ -> target.shards().size() <= 1 ? "SINGLE_SHARD" : "SHARD_MERGE";
-            case SORTED -> target.shards().size() <= 1 ? "SINGLE_SHARD" : "SHARD_MERGE_SORT";
+            case READ -> plan instanceof RouterPlan.Scatter ? "SHARD_MERGE" : "SINGLE_SHARD";
+            case SORTED -> plan instanceof RouterPlan.Scatter ? "SHARD_MERGE_SORT" : "SINGLE_SHARD";
         };
     }
 
@@ -78,7 +80,7 @@ final class ExplainReply {
                 .append("shardName", new BsonString(shard.name()))
                 .append(
                         "connectionString",
-                        new BsonString(services.shards().get(shard, operation).connectionString()))
+                        new BsonString(registry.get(shard, operation).connectionString()))
                 .append("serverInfo", explained.get("serverInfo", new BsonDocument()));
         plan.putAll(explained.getDocument("queryPlanner", new BsonDocument()));
         return plan;
@@ -119,12 +121,9 @@ final class ExplainReply {
     }
 
     RawDocument aggregate(
-            Target target,
-            Optional<String> whyBroadcast,
-            Optional<Pipeline.Split> split,
-            List<RawDocument> answers,
-            RawDocument sent,
-            Operation operation) {
+            RouterQuery.Aggregate query, RouterPlan plan, List<RawDocument> answers, RawDocument sent, Operation operation) {
+        Optional<Pipeline.Split> split =
+                plan instanceof RouterPlan.SplitPipeline parts ? Optional.of(parts.split()) : Optional.empty();
         BsonDocument reply = new BsonDocument("mergeType", new BsonString("mongos"));
         reply.append(
                 "splitPipeline",
@@ -136,16 +135,20 @@ final class ExplainReply {
         if (split.isEmpty()) {
             reply.remove("mergeType");
         }
-        reply.putAll(target.explanation());
-        whyBroadcast.ifPresent(why -> reply.append("whyBroadcast", new BsonString(why)));
+        reply.putAll(TargetingExplanation.of(plan.selection(), query.pipeline().search().isEmpty()));
+        if (!reply.containsKey("whyBroadcast")) {
+            new JoinBroadcasts(cache, plan.routing().namespace().database(), operation)
+                    .firstReason(query.stages(), query.collation())
+                    .ifPresent(why -> reply.append("whyBroadcast", new BsonString(why)));
+        }
         BsonDocument shards = new BsonDocument();
-        Iterator<ShardId> names = target.shards().iterator();
+        Iterator<ShardId> names = plan.shards().iterator();
         for (RawDocument answer : answers) {
             ShardId shard = names.next();
             BsonDocument explained = answer.toBson();
             BsonDocument shown = new BsonDocument(
                     "host",
-                    new BsonString(services.shards().get(shard, operation).primary()));
+                    new BsonString(registry.get(shard, operation).primary()));
             for (String part : List.of("explainVersion", "queryPlanner", "executionStats", "stages")) {
                 if (explained.containsKey(part)) {
                     shown.append(part, explained.get(part));

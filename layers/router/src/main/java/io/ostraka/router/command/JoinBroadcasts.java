@@ -6,8 +6,8 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.JoinFilters;
 import io.ostraka.router.target.Targeter;
 import java.util.List;
@@ -18,12 +18,12 @@ import org.jspecify.annotations.NullMarked;
 /** Explains why the router broadcasts the lookups of a pipeline. */
 @NullMarked
 final class JoinBroadcasts {
-    private final ClusterServices services;
+    private final RoutingCache cache;
     private final String database;
     private final Operation operation;
 
-    JoinBroadcasts(ClusterServices services, String database, Operation operation) {
-        this.services = services;
+    JoinBroadcasts(RoutingCache cache, String database, Operation operation) {
+        this.cache = cache;
         this.database = database;
         this.operation = operation;
     }
@@ -39,7 +39,7 @@ final class JoinBroadcasts {
     }
 
     private Optional<String> reason(JoinFilters.ForeignFilter join, Optional<RawDocument> collation) {
-        Routing routing = services.cache().get(new Namespace(database, join.collection()), operation);
+        Routing routing = cache.get(new Namespace(database, join.collection()), operation);
         Filter filter = FilterParser.parse(join.example(), Variables.NONE);
         return Targeter.of(routing, filter, collation)
                 .whyBroadcast()

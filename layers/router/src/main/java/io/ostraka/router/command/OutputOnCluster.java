@@ -25,9 +25,7 @@ import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
-import io.ostraka.router.write.BatchWriter;
-import io.ostraka.router.write.InsertStatements;
-import io.ostraka.router.write.UpdateStatements;
+import io.ostraka.router.write.RoutedWrites;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
@@ -45,8 +43,10 @@ final class OutputOnCluster implements OutputDestination {
     private final CollectionCommands collections;
     private final IndexCommands indexes;
     private final MovedTarget moved;
+    private final RoutedWrites writes;
 
-    OutputOnCluster(ClusterServices services, CollectionCommands collections, IndexCommands indexes) {
+    OutputOnCluster(ClusterServices services, CollectionCommands collections, IndexCommands indexes, RoutedWrites writes) {
+        this.writes = writes;
         this.services = services;
         this.collections = collections;
         this.indexes = indexes;
@@ -138,15 +138,13 @@ final class OutputOnCluster implements OutputDestination {
     @Override
     public RawDocument insert(Namespace target, List<RawDocument> documents, Operation command) {
         Fields fields = new Fields("insert", target.database(), command.request(), Map.of("documents", documents));
-        InsertStatements inserts = new InsertStatements(InsertRequest.parse(fields), services.ids());
-        return new BatchWriter(services, target, inserts, false, false, command).run();
+        return writes.insert(InsertRequest.parse(fields), false, command);
     }
 
     @Override
     public RawDocument update(Namespace target, List<RawDocument> statements, Operation command) {
         Fields fields = new Fields("update", target.database(), command.request(), Map.of("updates", statements));
-        UpdateStatements updates = new UpdateStatements(services, UpdateRequest.parse(fields), command);
-        return new BatchWriter(services, target, updates, true, true, command).run();
+        return writes.update(UpdateRequest.parse(fields), true, command);
     }
 
     @Override

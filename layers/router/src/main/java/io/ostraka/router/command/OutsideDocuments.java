@@ -21,6 +21,7 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OpenOnShards;
+import io.ostraka.router.gather.PlanExecutor;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ShardCursor;
 import java.util.ArrayList;
@@ -65,10 +66,10 @@ final class OutsideDocuments {
     DocumentStream rows(String stage, BsonValue source, AggregateRequest request, Operation operation) {
         List<RawDocument> rows = switch (stage) {
             case "$collStats", "$indexStats", "$planCacheStats" ->
-                ofCollection(stage, source, AggregateOnCluster.namespace(request), operation);
+                ofCollection(stage, source, PipelineRunner.namespace(request), operation);
             case "$listSearchIndexes" ->
                 SearchIndexStatus.combine(
-                        ofCollection(stage, source, AggregateOnCluster.namespace(request), operation));
+                        ofCollection(stage, source, PipelineRunner.namespace(request), operation));
             case "$currentOp" -> currentOperations(source, operation);
             case "$querySettings" -> settings.read(operation).queries().rows(source);
             case "$listSampledQueries" ->
@@ -109,26 +110,15 @@ final class OutsideDocuments {
                 .put("pipeline", (BsonValue) pipeline)
                 .openDocument("cursor")
                 .close();
+        Function<OpenOnShards.Opened, List<RawDocument>> rows =
+                opened -> read(opened.cursors(), (shard, row) -> withShard(row, shard), operation);
         if (ConfigPassage.concerns(namespace.database())) {
-            return labelledRows(
-                    namespace, Set.of(ShardId.CONFIG), _ -> command.get().build(), operation);
+            return rows.apply(opener.open(
+                    namespace.database(), Set.of(ShardId.CONFIG), _ -> command.get().build(), false, operation));
         }
-        return services.retry()
-                .run(
-                        namespace,
-                        operation,
-                        routing -> labelledRows(
-                                namespace,
-                                routing.shards(),
-                                shard -> routing.addVersions(command.get(), shard)
-                                        .build(),
-                                operation));
-    }
-
-    private List<RawDocument> labelledRows(
-            Namespace namespace, Set<ShardId> shards, Function<ShardId, RawDocument> command, Operation operation) {
-        OpenOnShards.Opened opened = opener.open(namespace.database(), shards, command, false, operation);
-        return read(opened.cursors(), (shard, row) -> withShard(row, shard), operation);
+        PlanExecutor executor = services.executor();
+        return executor.onAllShards(
+                namespace, operation, plan -> rows.apply(executor.open(plan, command, false, operation)));
     }
 
     private static RawDocument withShard(RawDocument row, ShardId shard) {

@@ -4,14 +4,12 @@ import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.query.collation.Collation;
-import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
-import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.update.Updater;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.write.UpsertDocuments;
+import io.ostraka.router.write.StatementParser;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -42,17 +40,15 @@ record RewrittenRows(Map<BsonValue, BsonDocument> before, Map<BsonValue, BsonDoc
         Map<BsonValue, BsonDocument> before = new LinkedHashMap<>();
         Map<BsonValue, BsonDocument> after = new LinkedHashMap<>();
         RunContext context = services.context(operation);
-        Variables variables = Variables.of(request.let(), context);
-        UpsertDocuments updates = new UpsertDocuments(services, request.let(), operation);
+        StatementParser parser = new StatementParser(request.let(), context);
         BucketNames names = new BucketNames(services, operation);
         long matched = 0;
         for (UpdateRequest.Statement statement : request.statements()) {
             Collation collation = Collation.of(statement.collation());
             RawDocument filter = names.translate(statement.filter());
-            Updater updater = updates.updater(
-                    filter, statement.update(), statement.arrayFilters(), statement.constants(), collation);
+            Updater updater = parser.updater(filter, StatementParser.UpdateSpec.of(statement), collation, services.ids()::documentId);
             DocumentTest test =
-                    FilterCompiler.compile(FilterParser.parseQuery(filter, variables), context.with(collation));
+                    FilterCompiler.compile(parser.filter(filter), context.with(collation));
             // With a sort any of them may be the one.
             boolean all = statement.multi() || statement.sort().isPresent();
             int found = 0;

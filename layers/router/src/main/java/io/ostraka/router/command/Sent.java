@@ -3,17 +3,15 @@ package io.ostraka.router.command;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.read.AggregateRequest;
-import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.router.gather.Forward;
-import io.ostraka.router.routing.Routing;
+import io.ostraka.router.plan.RouterQuery;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -97,13 +95,13 @@ record Sent(
                 withSettings(command, operation).build(), pipeline, variables, Optional.empty(), Optional.of(rules));
     }
 
-    /** The whole pipeline, for the one shard that runs it. */
-    RawDocument whole(Routing routing, ShardId shard) {
-        return routing.addVersions(unversioned(), shard).build();
+    /** Returns what the planner needs of this aggregate, whose parsed form is {@code parsed}. */
+    RouterQuery.Aggregate query(Pipeline parsed, RouterQuery.JoinPushdown pushdown, Optional<BsonTimestamp> snapshot) {
+        return new RouterQuery.Aggregate(parsed, pipeline, collation, pushdown, snapshot);
     }
 
-    /** Returns the whole pipeline without routing versions, as the config servers take it. */
-    RawBuilder unversioned() {
+    /** Builds the command that runs the whole pipeline. */
+    RawBuilder whole() {
         RawBuilder sent = new RawBuilder().elements(command).openArray("pipeline");
         for (int i = 0; i < pipeline.size(); i++) {
             sent.put(Integer.toString(i), pipeline.get(i));
@@ -111,12 +109,11 @@ record Sent(
         return finish(sent.close(), true);
     }
 
-    /** The first half. All of its documents are needed, unless there is no second. */
-    RawDocument half(Pipeline.Split split, Routing routing, ShardId shard) {
+    /** Builds the command for the shards' part. The client's batch size applies only if the router has no stages. */
+    RawBuilder shardsPart(Pipeline.Split split) {
         RawBuilder sent = new RawBuilder().elements(command);
         sent.put("pipeline", (BsonValue) Stage.toBson(split.shards().stages()));
-        return routing.addVersions(finish(sent, split.router().stages().isEmpty()), shard)
-                .build();
+        return finish(sent, split.router().stages().isEmpty());
     }
 
     private RawBuilder finish(RawBuilder sent, boolean asClient) {
@@ -125,10 +122,5 @@ record Sent(
             sent.put("let", RawDocument.of(variables.toLet()));
         }
         return sent;
-    }
-
-    /** Returns this command reading at a cluster time. */
-    Sent at(BsonTimestamp snapshot) {
-        return new Sent(RouterTimestamp.SNAPSHOT.addTo(command, snapshot), pipeline, variables, cursor, collation);
     }
 }

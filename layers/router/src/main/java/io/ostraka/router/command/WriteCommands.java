@@ -1,6 +1,7 @@
 package io.ostraka.router.command;
 
 import io.ostraka.command.cursor.BatchReply;
+import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
@@ -18,20 +19,12 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.timeseries.BucketInsert;
-import io.ostraka.query.timeseries.TimeSeries;
-import io.ostraka.router.gather.BucketNamespace;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.StreamCursor;
-import io.ostraka.router.write.BatchWriter;
-import io.ostraka.router.write.DeleteStatements;
-import io.ostraka.router.write.InsertStatements;
+import io.ostraka.router.write.RoutedWrites;
 import io.ostraka.router.write.ShardWriteConcern;
-import io.ostraka.router.write.Statements;
-import io.ostraka.router.write.UpdateStatements;
 import java.util.List;
 import java.util.Map;
-import java.util.Optional;
 import java.util.Set;
 
 /**
@@ -39,27 +32,22 @@ import java.util.Set;
  * recognise those they have run.
  */
 final class WriteCommands {
-    private final ClusterServices services;
+    private final NameResolver names;
+    private final RoutedWrites writes;
     private final ConfigWrites config;
+    private final ShardWriteConcern concern;
+    private final CursorRegistry cursors;
 
-    WriteCommands(ClusterServices services) {
-        this.services = services;
-        this.config = new ConfigWrites(services);
+    WriteCommands(NameResolver names, RoutedWrites writes, ConfigWrites config, ShardWriteConcern concern, CursorRegistry cursors) {
+        this.names = names;
+        this.writes = writes;
+        this.config = config;
+        this.concern = concern;
+        this.cursors = cursors;
     }
 
     List<Command<?>> all() {
         return List.of(new Insert(), new Update(), new Delete(), new BulkWrite());
-    }
-
-    private RawDocument write(
-            String database,
-            String collection,
-            Statements statements,
-            boolean ordered,
-            boolean counts,
-            Operation operation) {
-        Namespace namespace = new Namespace(database, collection);
-        return new BatchWriter(services, namespace, statements, ordered, counts, operation).run();
     }
 
     private final class Insert extends DeclaredCommand<InsertRequest> {
@@ -69,23 +57,11 @@ final class WriteCommands {
 
         @Override
         public RawDocument run(InsertRequest request, Operation operation) {
-            if (ConfigPassage.concerns(request.database())) {
-                return config.insert(request, operation);
-            }
-            if (request.collection().startsWith(TimeSeries.BUCKETS_PREFIX)) {
-                Optional<BucketNamespace> buckets = BucketNamespace.resolve(
-                        services, new Namespace(request.database(), request.collection()), operation);
-                if (buckets.isPresent()) {
-                    return insertBuckets(request, buckets.get(), operation);
-                }
-            }
-            return write(
-                    request.database(),
-                    request.collection(),
-                    new InsertStatements(request, services.ids()),
-                    request.ordered(),
-                    false,
-                    operation);
+            return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
+                case ResolvedName.ConfigCollection _ -> config.insert(request, operation);
+                case ResolvedName.Buckets buckets -> insertBuckets(request, buckets, operation);
+                default -> writes.insert(request, request.ordered(), operation);
+            };
         }
     }
 
@@ -99,16 +75,10 @@ final class WriteCommands {
             if (request.hasMulti()) {
                 operation.writes().markMultiDocument();
             }
-            if (ConfigPassage.concerns(request.database())) {
-                return config.update(request, operation);
-            }
-            return write(
-                    request.database(),
-                    request.collection(),
-                    new UpdateStatements(services, request, operation),
-                    request.ordered(),
-                    true,
-                    operation);
+            return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
+                case ResolvedName.ConfigCollection _ -> config.update(request, operation);
+                default -> writes.update(request, request.ordered(), operation);
+            };
         }
     }
 
@@ -122,16 +92,10 @@ final class WriteCommands {
             if (request.hasMulti()) {
                 operation.writes().markMultiDocument();
             }
-            if (ConfigPassage.concerns(request.database())) {
-                return config.delete(request, operation);
-            }
-            return write(
-                    request.database(),
-                    request.collection(),
-                    new DeleteStatements(services, request, operation),
-                    request.ordered(),
-                    false,
-                    operation);
+            return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
+                case ResolvedName.ConfigCollection _ -> config.delete(request, operation);
+                default -> writes.delete(request, operation);
+            };
         }
     }
 
@@ -139,9 +103,9 @@ final class WriteCommands {
         private final Insert insert = new Insert();
         // An update or delete that matches nothing may send no write that carries the concern.
         private final Command<UpdateRequest> update =
-                new WriteConcernGate<>(new Update(), new ShardWriteConcern(services));
+                new WriteConcernGate<>(new Update(), concern);
         private final Command<DeleteRequest> delete =
-                new WriteConcernGate<>(new Delete(), new ShardWriteConcern(services));
+                new WriteConcernGate<>(new Delete(), concern);
 
         BulkWrite() {
             super(CrudSpecs.BULK_WRITE);
@@ -152,7 +116,7 @@ final class WriteCommands {
             BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
             BatchReply batch = BatchReply.first(
                     BulkWriteRequest.NAMESPACE, request.batchSize().orElse(FindRequest.FIRST_BATCH));
-            return results.reply(rows -> services.cursors()
+            return results.reply(rows -> cursors
                     .open(
                             new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
                             BulkWriteRequest.NAMESPACE,
@@ -173,9 +137,9 @@ final class WriteCommands {
     }
 
     /** Unpacks buckets on the router, because their measurements can belong to several shards. */
-    private RawDocument insertBuckets(InsertRequest request, BucketNamespace buckets, Operation operation) {
+    private RawDocument insertBuckets(InsertRequest request, ResolvedName.Buckets buckets, Operation operation) {
         RawDocument command = new RawBuilder()
-                .put("insert", buckets.series().collection())
+                .put("insert", buckets.source().collection())
                 .elements(Forward.without(operation.request(), Set.of("insert", "documents"))
                         .build())
                 .build();

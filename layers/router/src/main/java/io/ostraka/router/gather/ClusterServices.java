@@ -6,24 +6,17 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import io.ostraka.query.filter.ExpressionFilters;
-import io.ostraka.query.filter.Filter;
-import io.ostraka.query.filter.Filters;
-import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.router.remote.ConfigServers;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
-import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import java.util.random.RandomGenerator;
 import org.bson.BsonDocument;
 
@@ -40,22 +33,12 @@ public record ClusterServices(
         ClusterTimeSource time,
         Clock clock,
         Ids ids,
-        RandomGenerator random,
-        SpillSpace spill) {
-
-    /** Evaluates a filter's constants for shard targeting. The shards receive the same value of {@code $$NOW}. */
-    public Filter foldConstants(Filter filter, Routing routing, Optional<RawDocument> collation, Operation operation) {
-        return routing.isSharded() && Filters.hasExpression(filter)
-                ? ExpressionFilters.foldConstants(filter, context(operation).with(routing.collation(collation)))
-                : filter;
-    }
+        RouterContexts contexts,
+        PlanExecutor executor) {
 
     /** What a query that runs here may know. */
     public RunContext context(Operation operation) {
-        QueryTime now = queryTime(operation);
-        return new RunContext(now.nowMillis(), now.clusterTime(), operation::checkAlive, random, QueryLimits.DEFAULT)
-                .with(spill)
-                .withUserRoles(operation.client().user()::roleArray);
+        return contexts.create(operation);
     }
 
     /** All documents of a collection that the config servers keep, as they are now. */
@@ -81,28 +64,23 @@ public record ClusterServices(
         RoutingCache cache = new RoutingCache(shards, clock);
         Threads threads = new Threads();
         ReadTimes times = new ReadTimes(time, clock, shards, threads);
+        StaleRetry retry = new StaleRetry(cache, times);
+        ScatterGather gather = new ScatterGather(
+                shards, threads, new RoutedTransactions(shards, threads, times::afterClient, clock, ids), times);
+        RouterContexts contexts = new RouterContexts(time, clock, random, spill);
         return new ClusterServices(
                 new ConflictQueue(),
                 config,
                 shards,
                 cache,
-                new StaleRetry(cache, times),
-                new ScatterGather(
-                        shards,
-                        threads,
-                        new RoutedTransactions(shards, threads, times::afterClient, clock, ids),
-                        times),
+                retry,
+                gather,
                 threads,
                 new CursorRegistry(CursorRegistry.Limits.DEFAULT, clock, ids),
                 time,
                 clock,
                 ids,
-                random,
-                spill);
-    }
-
-    /** Returns the time that the operation has on this router and on its shards. The first call fixes it. */
-    public QueryTime queryTime(Operation operation) {
-        return operation.fixQueryTime(new QueryTime(clock.wallMillis(), time.clusterTime()));
+                contexts,
+                new PlanExecutor(cache, retry, gather, new OpenOnShards(gather, shards, threads, clock), contexts));
     }
 }

@@ -15,22 +15,12 @@ public final class CollectionReader {
 
     /** The caller closes the stream. A collection that does not exist is empty. */
     public static DocumentStream open(ClusterServices services, Namespace namespace, Operation operation) {
-        OpenOnShards opener =
-                new OpenOnShards(services.gather(), services.shards(), services.threads(), services.clock());
-        OpenOnShards.Opened opened = services.retry()
-                .run(
-                        namespace,
-                        operation,
-                        routing -> opener.open(
-                                namespace.database(),
-                                routing.shards(),
-                                shard -> routing.addVersions(
-                                                new RawBuilder().put("find", namespace.collection()), shard)
-                                        .build(),
-                                false,
-                                operation));
-        MergedCursor merged =
-                new MergedCursor(opened.cursors(), MergedCursor.Shape.PLAIN, services.threads(), services.clock());
+        PlanExecutor executor = services.executor();
+        OpenOnShards.Opened opened = executor.onAllShards(
+                namespace,
+                operation,
+                plan -> executor.open(plan, () -> new RawBuilder().put("find", namespace.collection()), false, operation));
+        MergedCursor merged = executor.merge(opened.cursors(), MergedCursor.Shape.PLAIN);
         return new DocumentStream() {
             @Override
             public @Nullable RawDocument next() {

@@ -62,9 +62,17 @@ public final class OpenOnShards {
             }
         }
         if (failure != null) {
-            MergedCursor.close(opened, threads, clock);
+            close(opened);
             throw failure;
         }
         return new Opened(opened, partial);
+    }
+
+    MergedCursor merge(List<ShardCursor> cursors, MergedCursor.Shape shape) {
+        return new MergedCursor(cursors, shape, threads, clock);
+    }
+
+    void close(List<ShardCursor> cursors) {
+        MergedCursor.close(cursors, threads, clock);
     }
 }

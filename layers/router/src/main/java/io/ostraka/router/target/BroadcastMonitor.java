@@ -37,15 +37,13 @@ public final class BroadcastMonitor {
         listeners.remove(listener);
     }
 
-    /** Targets a query that is about to run, as opposed to one that is only explained. */
-    public Target target(Routing routing, Filter filter, Optional<RawDocument> collation, Operation operation) {
-        Target target = Targeter.of(routing, filter, collation);
-        if (operation.isAnalysis()) {
-            return target;
-        }
-        if (target.whyUntargeted().isPresent()
-                && Targeter.globalIndex(routing, filter, collation).isPresent()) {
-            return new Target(target.shards(), Optional.empty());
+    /** Reports a query that is about to run, unless its shard key or a global index targets it. */
+    public void report(
+            Routing routing, Filter filter, Optional<RawDocument> collation, Target target, Operation operation) {
+        if (target.whyUntargeted().isEmpty()
+                || operation.isAnalysis()
+                || Targeter.globalIndex(routing, filter, collation).isPresent()) {
+            return;
         }
         if (target.whyBroadcast().isPresent()) {
             shapes.record(
@@ -66,6 +64,5 @@ public final class BroadcastMonitor {
                         listener -> listener.onBroadcast(routing.namespace(), operation.command(), printed, reason));
             });
         }
-        return target;
     }
 }

@@ -262,7 +262,7 @@ public final class BatchWriter {
 
     /** Replaces an error that a former shard key may have caused. Asks the config servers once per routing. */
     private CommandException confirmKeyError(CommandException error) {
-        if (error.code() != ErrorCode.SHARD_KEY_NOT_FOUND && error.code() != ErrorCode.BAD_VALUE) {
+        if (!StatementRouter.mayBeDueToFormerKey(error)) {
             return error;
         }
         if (keyCheckedAt != refreshes) {

@@ -1,21 +1,21 @@
 package io.ostraka.router.write;
 
 import io.ostraka.command.request.write.DeleteRequest;
-import io.ostraka.command.request.write.DeleteRequest.Statement;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
-import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
 
-/** Deletions, routed by what they select; see {@link SelectingRoutes}. */
-public final class DeleteStatements implements Statements {
-    private final List<Statement> statements;
-    private final SelectingRoutes routes;
+/** The statements of a {@code delete}. */
+@NullMarked
+final class DeleteStatements implements Statements {
+    private final List<DeleteRequest.Statement> statements;
+    private final StatementParser parser;
+    private final StatementRouter router;
 
-    public DeleteStatements(ClusterServices services, DeleteRequest request, Operation operation) {
-        this.statements = request.statements();
-        this.routes = new SelectingRoutes(services, request.let(), operation);
+    DeleteStatements(List<DeleteRequest.Statement> statements, StatementParser parser, StatementRouter router) {
+        this.statements = statements;
+        this.parser = parser;
+        this.router = router;
     }
 
     @Override
@@ -35,6 +35,7 @@ public final class DeleteStatements implements Statements {
 
     @Override
     public Route route(int index, Routing routing) {
-        return routes.of(statements.get(index), index, Optional.empty(), routing);
+        FilteredWrite write = FilteredWrite.of(statements.get(index), parser);
+        return router.route(write, index, router.plan(write, routing));
     }
 }

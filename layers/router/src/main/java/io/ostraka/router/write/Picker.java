@@ -1,6 +1,7 @@
 package io.ostraka.router.write;
 
 import io.ostraka.command.request.cluster.ShardWriteRequests.HasRunRequest;
+import io.ostraka.command.request.write.FilteredStatement;
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -8,16 +9,15 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.query.filter.Filter;
 import io.ostraka.query.run.Metadata;
-import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.GlobalIndexLookup;
 import io.ostraka.router.gather.MergeOrder;
+import io.ostraka.router.gather.PlanExecutor;
 import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -55,24 +55,12 @@ public final class Picker {
         }
     }
 
-    /**
-     * What a document is picked by.
-     *
-     * @param filter the client's
-     * @param parsed the same
-     * @param sort which is first; empty for the nearest where the filter asks for it, else for any
-     */
-    public record Query(
-            RawDocument filter,
-            Filter parsed,
-            RawDocument sort,
-            Optional<RawDocument> collation,
-            Optional<BsonValue> hint) {}
+    private final ScatterGather gather;
+    private final PlanExecutor executor;
 
-    private final ClusterServices services;
-
-    public Picker(ClusterServices services) {
-        this.services = services;
+    Picker(ScatterGather gather, PlanExecutor executor) {
+        this.gather = gather;
+        this.executor = executor;
     }
 
     /**
@@ -96,24 +84,19 @@ public final class Picker {
      * @param place the statement's position in its command
      * @throws io.ostraka.core.error.CommandException StaleConfig if the routing table is outdated
      */
-    public Pick pick(
-            Routing routing,
-            Set<ShardId> targets,
-            Optional<Supplier<ShardId>> upsertShard,
-            Query query,
-            int place,
-            Operation operation) {
-        Optional<MergeOrder> order = MergeOrder.of(query.sort, query.parsed, routing.collation(query.collation));
-        Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt = time -> new GlobalIndexLookup(
-                        services, routing, operation)
-                .forWrite(targets, query.parsed, query.collation, time).stream()
-                        .map(shard -> new ShardRequest(
-                                shard, find(routing, shard, query, order.isPresent(), operation), Map.of(), true))
-                        .toList();
+    Pick pick(
+            RouterPlan plan, FilteredStatement statement, Optional<Supplier<ShardId>> upsertShard, int place, Operation operation) {
+        Routing routing = plan.routing();
+        Set<ShardId> targets = plan.shards();
+        Optional<MergeOrder> order =
+                MergeOrder.of(statement.sort().orElse(RawDocument.EMPTY), plan.selection().filter(), plan.collation());
+        Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt = time -> executor.shardsToWrite(plan, time, operation).stream()
+                .map(shard -> new ShardRequest(shard, find(routing, shard, statement, order.isPresent(), operation), Map.of(), true))
+                .toList();
         List<ShardRequest> finds = findsAt.apply(Optional.empty());
         boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
         Optional<BsonTimestamp> attempt =
-                retryable ? Optional.of(services.gather().times().next()) : Optional.empty();
+                retryable ? Optional.of(gather.times().next()) : Optional.empty();
         List<ShardRequest> requests = new ArrayList<>(finds);
         if (!operation.isInTransaction()) {
             requests.replaceAll(ReadForWrite::of);
@@ -125,7 +108,7 @@ public final class Picker {
                     .forEach(shard -> requests.add(new ShardRequest(shard, hasRun, Map.of(), true)));
         }
         String database = routing.namespace().database();
-        List<ShardAnswer> answers = services.gather().ask(database, requests, operation);
+        List<ShardAnswer> answers = gather.ask(database, requests, operation);
         ScatterGather.throwStale(answers);
         for (ShardAnswer answer : answers.subList(finds.size(), answers.size())) {
             if (answer.replyOrThrow().get("ran").asBoolean().getValue()) {
@@ -133,14 +116,14 @@ public final class Picker {
             }
         }
         Optional<Found> found =
-                firstInHintedIndex(database, requests, answers.subList(0, finds.size()), order, query.hint, operation);
+                firstInHintedIndex(database, requests, answers.subList(0, finds.size()), order, statement.hint(), operation);
         if ((found.isEmpty() || order.isPresent()) && targets.size() > 1 && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
             // The replies above have advanced this router's time past every acknowledged write.
-            BsonTimestamp time = services.gather().times().next();
+            BsonTimestamp time = gather.times().next();
             List<ShardRequest> atOneTime = ReadTimes.at(time, findsAt.apply(Optional.of(time)));
-            List<ShardAnswer> consistent = services.gather().ask(database, atOneTime, operation);
-            found = firstInHintedIndex(database, atOneTime, consistent, order, query.hint, operation);
+            List<ShardAnswer> consistent = gather.ask(database, atOneTime, operation);
+            found = firstInHintedIndex(database, atOneTime, consistent, order, statement.hint(), operation);
         }
         return new Pick(found, attempt);
     }
@@ -166,7 +149,7 @@ public final class Picker {
                     .elements(find.command())
                     .put("hint", hint.get())
                     .build();
-            List<ShardAnswer> repeated = services.gather().ask(database, List.of(find.withCommand(command)), operation);
+            List<ShardAnswer> repeated = gather.ask(database, List.of(find.withCommand(command)), operation);
             answers.set(position, repeated.getFirst());
             found = first(answers, order);
         }
@@ -202,22 +185,23 @@ public final class Picker {
         return Arrays.compareUnsigned(order.keyOf(one.document()), order.keyOf(other.document())) < 0;
     }
 
-    private static RawDocument find(Routing routing, ShardId shard, Query query, boolean ordered, Operation operation) {
+    private static RawDocument find(Routing routing, ShardId shard, FilteredStatement statement, boolean ordered, Operation operation) {
+        RawDocument sort = statement.sort().orElse(RawDocument.EMPTY);
         RawBuilder find = new RawBuilder()
                 .put("find", routing.namespace().collection())
-                .put("filter", query.filter)
+                .put("filter", statement.filter())
                 .put("limit", 1)
                 .put("singleBatch", true);
-        if (!query.sort.isEmpty()) {
-            find.put("sort", query.sort);
+        if (!sort.isEmpty()) {
+            find.put("sort", sort);
         }
-        Set<Metadata> told = Metadata.named(query.sort.toBson());
+        Set<Metadata> told = Metadata.named(sort.toBson());
         if (!ordered) {
             find.openDocument("projection").put("_id", 1).close();
         } else if (!told.isEmpty()) {
             find.put("projection", Metadata.telling(told));
         }
-        query.collation.ifPresent(rules -> find.put("collation", rules));
+        statement.collation().ifPresent(rules -> find.put("collation", rules));
         RawCursor let = operation.request().find("let");
         if (let != null) {
             find.element(let);

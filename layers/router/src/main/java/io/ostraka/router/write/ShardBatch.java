@@ -47,10 +47,20 @@ final class ShardBatch {
 
     /** The command: the client's own words around these statements. */
     ShardRequest request(String field, Routing routing, Operation operation) {
-        RawBuilder command = routing.addVersions(Forward.without(operation.request(), Set.of(field)), shard);
-        addSession(command, indexes, operation);
-        boolean numbered = operation.options().txnNumber().isPresent();
-        return new ShardRequest(shard, command.build(), Map.of(field, statements), numbered);
+        return request(
+                Forward.without(operation.request(), Set.of(field)), Map.of(field, statements), indexes, routing, shard, operation);
+    }
+
+    /** Adds the shard's version to a client's write, and the statement IDs if the write is retryable. */
+    static ShardRequest request(
+            RawBuilder command,
+            Map<String, List<RawDocument>> sequences,
+            List<Integer> indexes,
+            Routing routing,
+            ShardId shard,
+            Operation operation) {
+        addSession(routing.addVersions(command, shard), indexes, operation);
+        return new ShardRequest(shard, command.build(), sequences, operation.options().txnNumber().isPresent());
     }
 
     /** Adds the numbers by which a shard recognises statements it has run. */

@@ -1,4 +1,4 @@
-package io.ostraka.router.command;
+package io.ostraka.router.gather;
 
 import io.ostraka.command.transaction.RouterTimestamp;
 import io.ostraka.command.transaction.SnapshotTime;
@@ -8,12 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
-import io.ostraka.query.pipeline.Pipeline;
-import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.gather.MergedCursor;
-import io.ostraka.router.gather.OpenOnShards;
-import io.ostraka.router.gather.ReadTimes;
-import io.ostraka.router.gather.ShardCursor;
+import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.List;
@@ -23,36 +18,23 @@ import org.jspecify.annotations.NullMarked;
 
 /** Finds the collation for the stages that run on the router. Only its shard knows that of an untracked collection. */
 @NullMarked
-final class SourceCollation {
-    private final ClusterServices services;
+public final class SourceCollation {
+    private final OpenOnShards opener;
     private final Routing routing;
     private final Operation operation;
     private final boolean needsListing;
     private final Collation expected;
 
-    SourceCollation(
-            ClusterServices services,
-            OpenOnShards opener,
-            Routing routing,
-            Sent sent,
-            Pipeline pipeline,
-            Operation operation) {
-        this.services = services;
-        this.routing = routing;
+    SourceCollation(OpenOnShards opener, ReadTimes times, RouterPlan.SplitPipeline plan, Operation operation) {
+        this.opener = opener;
+        this.routing = plan.routing();
         this.operation = operation;
-        needsListing = sent.collation().isEmpty()
-                && routing.table().isEmpty()
-                && !routing.isNowhere()
-                && pipeline.readsOthers();
-        expected = needsListing ? list(opener).orElse(Collation.SIMPLE) : routing.collation(sent.collation());
-    }
-
-    Collation expected() {
-        return expected;
+        needsListing = plan.selection().collation().isEmpty() && routing.table().isEmpty();
+        expected = needsListing ? list(times).orElse(Collation.SIMPLE) : plan.collation();
     }
 
     /** Returns the collation on the member that supplies the documents, which may be another secondary. A failure closes the cursors. */
-    Collation of(List<ShardCursor> cursors) {
+    public Collation of(List<ShardCursor> cursors) {
         if (!needsListing || cursors.isEmpty()) {
             return expected;
         }
@@ -64,13 +46,13 @@ final class SourceCollation {
             return read(cursors.getFirst().openOnSameMember(command(), listing()))
                     .orElse(expected);
         } catch (RuntimeException error) {
-            MergedCursor.close(cursors, services.threads(), services.clock());
+            opener.close(cursors);
             throw error;
         }
     }
 
-    private Optional<Collation> list(OpenOnShards opener) {
-        services.gather().times().checkReadConcern(operation); // The shard trusts the snapshot time.
+    private Optional<Collation> list(ReadTimes times) {
+        times.checkReadConcern(operation); // The shard trusts the snapshot time.
         OpenOnShards.Opened opened = opener.open(
                 routing.namespace().database(), Set.of(routing.primary()), _ -> command(), false, listing());
         return read(opened.cursors().getFirst());

@@ -1,0 +1,199 @@
+package io.ostraka.router.write;
+
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FilteredStatement;
+import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.UpdateRequest;
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.collation.Collation;
+import io.ostraka.query.filter.Filter;
+import io.ostraka.query.sort.SortPattern;
+import io.ostraka.router.plan.RouterQuery;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Supplier;
+import org.bson.BsonObjectId;
+import org.bson.BsonValue;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A write that selects its documents with a filter: an update or delete statement, or a {@code findAndModify}. All three are
+ * routed alike. Not thread-safe.
+ */
+@NullMarked
+final class FilteredWrite {
+    private final FilteredStatement statement;
+    private final Optional<StatementParser.UpdateSpec> update;
+    private final boolean upsert;
+    private final StatementParser parser;
+    private final Supplier<ObjectId> ids;
+    private @Nullable Filter parsedFilter;
+    private @Nullable ObjectId generatedId;
+    private @Nullable NewDocument newDocument;
+
+    private record NewDocument(Collation collation, RawDocument document) {}
+
+    /** A {@code findAndModify} as a statement, whose raw form is the whole command. */
+    private record FindAndModify(FindAndModifyRequest request, RawDocument raw) implements FilteredStatement {
+        @Override
+        public RawDocument filter() {
+            return request.query();
+        }
+
+        @Override
+        public Optional<RawDocument> sort() {
+            return Optional.of(request.sort());
+        }
+
+        @Override
+        public Optional<RawDocument> collation() {
+            return request.collation();
+        }
+
+        @Override
+        public Optional<BsonValue> hint() {
+            return request.hint();
+        }
+
+        @Override
+        public boolean multi() {
+            return false;
+        }
+    }
+
+    private FilteredWrite(
+            FilteredStatement statement,
+            Optional<StatementParser.UpdateSpec> update,
+            boolean upsert,
+            StatementParser parser,
+            Supplier<ObjectId> ids) {
+        this.statement = statement;
+        this.update = update;
+        this.upsert = upsert;
+        this.parser = parser;
+        this.ids = ids;
+    }
+
+    static FilteredWrite of(DeleteRequest.Statement statement, StatementParser parser) {
+        return new FilteredWrite(statement, Optional.empty(), false, parser, () -> {
+            throw new IllegalStateException("A delete inserts no document");
+        });
+    }
+
+    /** {@code ids} is asked at most once, for the {@code _id} of an upsert that names none. */
+    static FilteredWrite of(UpdateRequest.Statement statement, StatementParser parser, Supplier<ObjectId> ids) {
+        return new FilteredWrite(
+                statement, Optional.of(StatementParser.UpdateSpec.of(statement)), statement.upsert(), parser, ids);
+    }
+
+    static FilteredWrite of(FindAndModifyRequest request, RawDocument command, StatementParser parser, Supplier<ObjectId> ids) {
+        return new FilteredWrite(
+                new FindAndModify(request, command),
+                request.update().map(change -> new StatementParser.UpdateSpec(change, request.arrayFilters(), Optional.empty())),
+                request.upsert(),
+                parser,
+                ids);
+    }
+
+    FilteredStatement statement() {
+        return statement;
+    }
+
+    boolean isUpsert() {
+        return upsert;
+    }
+
+    RouterQuery.Write query() {
+        return new RouterQuery.Write(
+                this::filter, statement.collation(), statement.multi(), upsert ? Optional.of(this::newDocument) : Optional.empty());
+    }
+
+    Filter filter() {
+        if (parsedFilter == null) {
+            parsedFilter = parser.filter(statement.filter());
+        }
+        return parsedFilter;
+    }
+
+    /** Returns the document that an upsert inserts if nothing matches. Its key selects the shard, so it is built once. */
+    RawDocument newDocument(Collation collation) {
+        if (newDocument == null || !newDocument.collation().equals(collation)) {
+            newDocument = new NewDocument(
+                    collation,
+                    supplied().orElseGet(() -> parser.updater(statement.filter(), update.orElseThrow(), collation, this::generateId).upsert()));
+        }
+        return newDocument.document();
+    }
+
+    /** Returns the write with another filter, and without its upsert and sort options. */
+    RawDocument matching(RawDocument filter) {
+        String field = statement instanceof FindAndModify ? "query" : "q";
+        return without(Set.of(field, "upsert", "sort")).put(field, filter).build();
+    }
+
+    /** Returns the upsert in a form that makes a shard insert {@code document}, a result of {@link #newDocument}. */
+    RawDocument inserting(RawDocument document) {
+        if (statement instanceof FindAndModify) {
+            return withGeneratedId(document);
+        }
+        if (supplied().isPresent()) {
+            return statement.raw();
+        }
+        RawBuilder supplying = without(Set.of("c", "upsertSupplied")).openDocument("c");
+        update.orElseThrow().constants().ifPresent(supplying::elements);
+        return supplying.put("new", document).close().put("upsertSupplied", true).build();
+    }
+
+    /** Throws the error that a shard would report for an invalid write. For a write that reaches no shard. */
+    void validate() {
+        var _ = filter();
+        var _ = SortPattern.parse(statement.sort().orElse(RawDocument.EMPTY));
+        update.ifPresent(parser::validate);
+        if (statement instanceof FindAndModify modify) {
+            parser.validateProjection(modify.request().projection());
+        }
+    }
+
+    /**
+     * A {@code findAndModify} cannot carry its document, so the shard builds it again. Only an {@code _id} that the router
+     * generated is added to the filter: the shard derives any other, and rejects a second equality on {@code _id}.
+     */
+    private RawDocument withGeneratedId(RawDocument document) {
+        if (generatedId == null || !new BsonObjectId(generatedId).equals(document.get("_id"))) {
+            return statement.raw();
+        }
+        return without(Set.of("query"))
+                .openDocument("query")
+                .openArray("$and")
+                .put("0", statement.filter())
+                .put("1", new RawBuilder().put("_id", new BsonObjectId(generatedId)).build())
+                .close()
+                .close()
+                .build();
+    }
+
+    private ObjectId generateId() {
+        if (generatedId == null) {
+            generatedId = ids.get();
+        }
+        return generatedId;
+    }
+
+    private Optional<RawDocument> supplied() {
+        return statement instanceof UpdateRequest.Statement own ? own.supplied() : Optional.empty();
+    }
+
+    private RawBuilder without(Set<String> fields) {
+        RawBuilder copy = new RawBuilder(statement.raw().size() + 128);
+        for (RawCursor field = statement.raw().cursor(); field.next(); ) {
+            if (!fields.contains(field.name())) {
+                copy.element(field);
+            }
+        }
+        return copy;
+    }
+}

@@ -1,0 +1,122 @@
+package io.ostraka.router.write;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.Forward;
+import io.ostraka.router.gather.ScatterGather;
+import io.ostraka.router.gather.ShardAnswer;
+import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleRetry;
+import io.ostraka.router.plan.RouterPlan;
+import io.ostraka.router.routing.Routing;
+import io.ostraka.router.routing.RoutingCache;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Runs one {@code findAndModify} under one version of the routing. It is routed like an update or delete of one document:
+ *
+ * <ol>
+ *   <li>If the filter selects one shard, that shard runs the command unchanged. An upsert needs the full shard key for this.
+ *   <li>Otherwise the router finds the first match, and sends the command to its shard with the match's {@code _id}. If the
+ *       document no longer matches by then, the router starts again.
+ *   <li>If nothing matches, an upsert goes to the shard that owns its new document.
+ * </ol>
+ *
+ * <p>A shard rejects a write that moves the document or changes a global index. The router repeats it in a transaction.
+ */
+@NullMarked
+final class FindAndModifyWriter {
+    private final FilteredWrite write;
+    private final StatementRouter router;
+    private final CrossShardStatement crossShard;
+    private final ConflictBackoff backoff;
+    private final ScatterGather gather;
+    private final RoutingCache cache;
+    private final Operation operation;
+
+    FindAndModifyWriter(FilteredWrite write, StatementRouter router, CrossShardStatement crossShard, ConflictBackoff backoff, ScatterGather gather, RoutingCache cache, Operation operation) {
+        this.write = write;
+        this.router = router;
+        this.crossShard = crossShard;
+        this.backoff = backoff;
+        this.gather = gather;
+        this.cache = cache;
+        this.operation = operation;
+    }
+
+    /**
+     * Returns the shard's reply, or empty if nothing matched and no shard was asked to write.
+     *
+     * @throws CommandException StaleConfig if nothing was written because the routing is outdated
+     */
+    Optional<RawDocument> run(Routing routing) {
+        while (true) {
+            Route route = route(routing);
+            if (route instanceof Route.Nothing) {
+                return Optional.empty();
+            }
+            Optional<RawDocument> reply = switch (route) {
+                case Route.One(var shard, var command) -> send(request(command, routing, shard));
+                case Route.Picked(var shard, var command, var pick) ->
+                    send(pick.fence(request(command, routing, shard))).filter(this::isFinal);
+                default -> throw new IllegalStateException("A write of one document was routed to several shards");
+            };
+            if (reply.isPresent()) {
+                return reply;
+            }
+            backoff.pause();
+        }
+    }
+
+    private Route route(Routing routing) {
+        try {
+            RouterPlan plan = router.plan(write, routing);
+            if (plan instanceof RouterPlan.LocateThenWrite) {
+                backoff.beforePick(write.filter());
+            }
+            return router.route(write, 0, plan);
+        } catch (CommandException error) {
+            throw StatementRouter.mayBeDueToFormerKey(error) ? cache.staleKeyError(routing, operation).orElse(error) : error;
+        }
+    }
+
+    /** A miss means that a concurrent write changed the located document. A transaction would only locate it again. */
+    private boolean isFinal(RawDocument reply) {
+        return ShardWriteReply.parse(reply).matched() > 0 || operation.isInTransaction();
+    }
+
+    private ShardRequest request(RawDocument command, Routing routing, ShardId shard) {
+        return ShardBatch.request(Forward.without(command, Set.of()), Map.of(), List.of(0), routing, shard, operation);
+    }
+
+    /** Returns empty if the internal transaction lost a conflict, so that nothing was written. */
+    private Optional<RawDocument> send(ShardRequest request) {
+        operation.proposes();
+        ShardAnswer answer = gather
+                .ask(operation.database(), List.of(request), operation)
+                .getFirst();
+        if (answer instanceof ShardAnswer.Failed failed) {
+            CommandException error = failed.error();
+            boolean needsTransaction = error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD;
+            // A retryable write may have been sent before, and stays repeatable anyway.
+            if (operation.options().txnNumber().isEmpty()
+                    && (needsTransaction
+                            || StaleRetry.isStale(error)
+                            || error.labels().contains(CommandException.REPEATABLE_LABEL))) {
+                operation.writes().markRejected();
+            }
+            if (needsTransaction) {
+                return crossShard.runInTransaction(request, operation);
+            }
+        }
+        crossShard.complete(ShardWriteReply.parse(answer.replyOrThrow()), operation);
+        return Optional.of(Forward.reply(answer.replyOrThrow()));
+    }
+}

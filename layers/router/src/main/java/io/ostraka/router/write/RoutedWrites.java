@@ -1,0 +1,92 @@
+package io.ostraka.router.write;
+
+import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.InsertRequest;
+import io.ostraka.command.request.write.UpdateRequest;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.plan.RouterQuery;
+import io.ostraka.router.routing.Routing;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+
+/** Runs the write commands on the shards' collections. Assembles the writer for each command. Thread-safe. */
+@NullMarked
+public final class RoutedWrites {
+    private final ClusterServices services;
+    private final Picker picker;
+
+    public RoutedWrites(ClusterServices services) {
+        this.services = services;
+        this.picker = new Picker(services.gather(), services.executor());
+    }
+
+    public RawDocument insert(InsertRequest request, boolean ordered, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        return new BatchWriter(services, namespace, new InsertStatements(request, services.ids()), ordered, false, operation).run();
+    }
+
+    public RawDocument update(UpdateRequest request, boolean ordered, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        Statements statements = new UpdateStatements(
+                request.statements(), parser(request.let(), operation), router(operation), services.ids());
+        return new BatchWriter(services, namespace, statements, ordered, true, operation).run();
+    }
+
+    public RawDocument delete(DeleteRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        Statements statements = new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
+        return new BatchWriter(services, namespace, statements, request.ordered(), false, operation).run();
+    }
+
+    /** Returns the shard's reply, or empty if nothing matched and no shard was asked to write. */
+    public Optional<RawDocument> findAndModify(FindAndModifyRequest request, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        FilteredWrite write = write(request, operation.request(), operation);
+        var _ = write.filter(); // An invalid filter must not create the database.
+        return services.retry().run(namespace, operation, found -> {
+            Routing routing = request.upsert() ? services.cache().orCreated(found, operation) : found;
+            try (ConflictBackoff backoff = new ConflictBackoff(services, namespace, operation)) {
+                return new FindAndModifyWriter(
+                                write,
+                                router(operation),
+                                new CrossShardStatement(services, namespace),
+                                backoff,
+                                services.gather(),
+                                services.cache(),
+                                operation)
+                        .run(routing);
+            }
+        });
+    }
+
+    /** Returns what the planner receives for the first statement of an update. */
+    public RouterQuery.Write firstQuery(UpdateRequest request, Operation operation) {
+        return FilteredWrite.of(request.statements().getFirst(), parser(request.let(), operation), services.ids()::documentId).query();
+    }
+
+    /** Returns what the planner receives for the first statement of a delete. */
+    public RouterQuery.Write firstQuery(DeleteRequest request, Operation operation) {
+        return FilteredWrite.of(request.statements().getFirst(), parser(request.let(), operation)).query();
+    }
+
+    /** Returns what the planner receives for a {@code findAndModify}. */
+    public RouterQuery.Write query(FindAndModifyRequest request, RawDocument command, Operation operation) {
+        return write(request, command, operation).query();
+    }
+
+    private FilteredWrite write(FindAndModifyRequest request, RawDocument command, Operation operation) {
+        return FilteredWrite.of(request, command, parser(request.let(), operation), services.ids()::documentId);
+    }
+
+    private StatementParser parser(Optional<RawDocument> let, Operation operation) {
+        return new StatementParser(let, services.context(operation));
+    }
+
+    private StatementRouter router(Operation operation) {
+        return new StatementRouter(services.executor(), picker, operation);
+    }
+}
