@@ -12,6 +12,7 @@ import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.ListingMemory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -65,11 +66,11 @@ final class OutsideDocuments {
 
     DocumentStream rows(String stage, BsonValue source, AggregateRequest request, Operation operation) {
         List<RawDocument> rows = switch (stage) {
-            case "$collStats", "$indexStats", "$planCacheStats" ->
+            case "$collStats" -> collectionStats(source, PipelineRunner.namespace(request), operation);
+            case "$indexStats", "$planCacheStats" ->
                 ofCollection(stage, source, PipelineRunner.namespace(request), operation);
             case "$listSearchIndexes" ->
-                SearchIndexStatus.combine(
-                        ofCollection(stage, source, PipelineRunner.namespace(request), operation));
+                SearchIndexStatus.combine(ofCollection(stage, source, PipelineRunner.namespace(request), operation));
             case "$currentOp" -> currentOperations(source, operation);
             case "$querySettings" -> settings.read(operation).queries().rows(source);
             case "$listSampledQueries" ->
@@ -81,6 +82,16 @@ final class OutsideDocuments {
             default -> throw UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", stage);
         };
         return ChargedStream.ofListing(operation.client().permit().visible(rows));
+    }
+
+    /** Drivers expect a result or NamespaceNotFound. A shard returns a result even for a missing collection. */
+    private List<RawDocument> collectionStats(BsonValue source, Namespace namespace, Operation operation) {
+        List<RawDocument> stats = ofCollection("$collStats", source, namespace, operation);
+        if (stats.isEmpty()) {
+            throw ErrorCode.NAMESPACE_NOT_FOUND.because(
+                    "Unable to retrieve information for $collStats stage: database %s not found", namespace.database());
+        }
+        return stats;
     }
 
     private List<RawDocument> listing(BsonValue source, AggregateRequest request, Operation operation) {

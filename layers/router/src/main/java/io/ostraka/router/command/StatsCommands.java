@@ -153,12 +153,20 @@ final class StatsCommands {
                 .run(
                         namespace,
                         operation,
-                        routing -> collectionReply(
+                        routing -> routing.isNowhere() ? emptyCollectionReply(namespace) : collectionReply(
                                 namespace,
                                 ask(namespace, routing, operation),
                                 routing.isSharded(),
                                 routing.table().map(table -> table.size()).orElse(1),
                                 routing.table().isEmpty() ? Optional.of(routing.primary()) : Optional.empty()));
+    }
+
+    private static RawDocument emptyCollectionReply(Namespace namespace) {
+        return zeros("size", "count", "storageSize", "totalIndexSize", "totalSize", "avgObjSize", "nindexes")
+                .put("ns", namespace.toString())
+                .put("indexSizes", RawDocument.EMPTY)
+                .put("sharded", false)
+                .build();
     }
 
     /** Merges the replies to {@code collStats}. Only an untracked collection names a {@code primary}. */
@@ -269,6 +277,9 @@ final class StatsCommands {
             return config.run(operation, true);
         }
         return services.retry().run(namespace, operation, routing -> {
+            if (routing.isNowhere()) {
+                return zeros("size", "numObjects", "millis").build();
+            }
             BsonDocument reply = new BsonDocument();
             ask(namespace, routing, operation).values().forEach(part -> {
                 for (String name : List.of("size", "numObjects", "millis")) {
@@ -282,6 +293,15 @@ final class StatsCommands {
             });
             return RawDocument.of(reply);
         });
+    }
+
+    /** Starts the statistics of a collection whose database does not exist. */
+    private static RawBuilder zeros(String... fields) {
+        RawBuilder reply = new RawBuilder();
+        for (String field : fields) {
+            reply.put(field, 0);
+        }
+        return reply;
     }
 
     private RawDocument splitVector(Namespace namespace, Operation operation) {

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.moves;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoNamespace;
 import com.mongodb.MongoWriteException;
 import com.mongodb.client.ClientSession;
@@ -21,6 +22,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
@@ -215,7 +217,47 @@ class WholeCollectionsTest {
         assertThat(buckets.distinct("meta", String.class)).containsExactly("oslo");
         assertThat(buckets.countDocuments()).isOne();
         assertThat(buckets.estimatedDocumentCount()).isOne();
+        assertThat(buckets.find().explain().get("shards", Document.class)).containsOnlyKeys("shard1");
+        assertThat(buckets.aggregate(List.of()).explain().get("shards", Document.class))
+                .containsOnlyKeys("shard1");
+
+        MongoCollection<Document> places = database.getCollection("places");
+        places.insertOne(new Document("_id", "oslo"));
+        String join = "from: 'system.buckets.weather', as: 'found', ";
+        for (String stage : List.of(
+                "{$lookup: {" + join + "localField: '_id', foreignField: 'meta'}}",
+                "{$graphLookup: {" + join + "startWith: '$_id', connectFromField: 'none', connectToField: 'meta'}}")) {
+            assertThat(places.aggregate(List.of(Document.parse(stage))).first().getList("found", Document.class))
+                    .as(stage)
+                    .hasSize(1);
+        }
+        assertThat(places.aggregate(List.of(new Document("$unionWith", "system.buckets.weather"))))
+                .hasSize(2);
+        for (String stage : List.of("out", "merge")) {
+            buckets.aggregate(List.of(new Document("$" + stage, stage))).toCollection();
+            assertThat(database.getCollection(stage).find().first()).as(stage).containsEntry("meta", "oslo");
+        }
         database.drop();
+    }
+
+    @Test
+    void aMissingDatabaseIsAnsweredLikeAMissingCollection(SharedCluster shared) {
+        MongoDatabase database = shared.client().getDatabase("nevercreated");
+        Map.of(
+                        "{aggregate: 'c', pipeline: [{$collStats: {count: {}}}], cursor: {}}", 26,
+                        "{find: 'c', projection: {a: 1, b: 0}}", 31254,
+                        "{find: 'c', sort: {a: 5}}", 15975,
+                        "{findAndModify: 'c', update: {$bad: {a: 1}}}", 9)
+                .forEach((command, code) -> assertThatThrownBy(
+                                () -> database.runCommand(Document.parse(command)), command)
+                        .isInstanceOfSatisfying(
+                                MongoCommandException.class,
+                                error -> assertThat(error.getCode()).isEqualTo(code)));
+        assertThatThrownBy(() -> database.getCollection("c").deleteMany(new Document("$bad", 1)))
+                .isInstanceOf(MongoWriteException.class);
+        assertThat(database.runCommand(new Document("collStats", "c"))).containsEntry("count", 0);
+        assertThat(database.runCommand(new Document("dataSize", "nevercreated.c")))
+                .containsEntry("numObjects", 0);
     }
 
     @Test
