@@ -24,7 +24,12 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
     private final OutputOnCluster output;
     private final CursorRegistry cursors;
 
-    AggregateOnCluster(PipelineRunner pipelines, ExplainOnCluster explain, WatchOnCluster watch, OutputOnCluster output, CursorRegistry cursors) {
+    AggregateOnCluster(
+            PipelineRunner pipelines,
+            ExplainOnCluster explain,
+            WatchOnCluster watch,
+            OutputOnCluster output,
+            CursorRegistry cursors) {
         super(CrudSpecs.AGGREGATE);
         this.pipelines = pipelines;
         this.explain = explain;
@@ -35,7 +40,8 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
 
     @Override
     public RawDocument run(AggregateRequest original, Operation operation) {
-        AggregateRequest request = original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
+        AggregateRequest request =
+                original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
         if (request.explain()) {
             return explain.aggregate(request, operation);
         }
@@ -54,8 +60,10 @@ final class AggregateOnCluster extends DeclaredCommand<AggregateRequest> {
         operation.checkMayOutput();
         operation.examined().markInPlaceOfShards();
         Variables variables = pipelines.variables(request, operation);
-        Stage writer = Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
-        try (DocumentStream documents = pipelines.stream(request.withoutLast(), variables, ReadForWrite.of(operation))) {
+        Stage writer =
+                Pipeline.optimized(request.pipeline(), variables).writer().orElseThrow();
+        try (DocumentStream documents =
+                pipelines.stream(request.withoutLast(), variables, ReadForWrite.of(operation))) {
             output.write(writer, request.database(), request.bypassValidation(), documents, operation.onPrimary());
         }
     }

@@ -35,7 +35,12 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
     private final PipelineRunner pipelines;
     private final RouterContexts contexts;
 
-    CountOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, PipelineRunner pipelines, RouterContexts contexts) {
+    CountOnCluster(
+            NameResolver names,
+            PlanExecutor executor,
+            ConfigPassage config,
+            PipelineRunner pipelines,
+            RouterContexts contexts) {
         super(CrudSpecs.COUNT);
         this.names = names;
         this.executor = executor;
@@ -52,7 +57,8 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
             case ResolvedName.View view -> reply(countView(request, view, operation));
             case ResolvedName.UserCollection _ -> {
                 var _ = contexts.queryTime(operation); // Gives all shards the same $$NOW.
-                yield executor.read(namespace, query(request), operation, plan -> reply(count(request, plan, operation)));
+                yield executor.read(
+                        namespace, query(request), operation, plan -> reply(count(request, plan, operation)));
             }
         });
     }
@@ -76,7 +82,8 @@ final class CountOnCluster extends DeclaredCommand<CountRequest> {
 
     private long count(CountRequest request, RouterPlan plan, Operation operation) {
         long sum = 0;
-        for (RawDocument reply : executor.send(plan, () -> shardCommand(request, plan, operation.request()), operation)) {
+        for (RawDocument reply :
+                executor.send(plan, () -> shardCommand(request, plan, operation.request()), operation)) {
             sum += countIn(reply);
         }
         if (plan instanceof RouterPlan.OneShard) {

@@ -40,19 +40,28 @@ public final class DataCommands {
             RulesOfCluster settings) {
         RouterOperations routers = new RouterOperations(process.host(), current, operations, others);
         OutsideDocuments outside = new OutsideDocuments(services, current, routers, sessions, settings);
-        NameResolver names = new NameResolver((namespace, operation) -> BucketNamespace.resolve(services, namespace, operation));
+        NameResolver names =
+                new NameResolver((namespace, operation) -> BucketNamespace.resolve(services, namespace, operation));
         PlanExecutor executor = services.executor();
         RouterContexts contexts = services.contexts();
         CursorRegistry cursors = services.cursors();
         ConfigPassage config = new ConfigPassage(services);
         RoutedWrites writes = new RoutedWrites(services);
-        PipelineRunner pipelines = new PipelineRunner(names, executor, config, outside, contexts, services.gather().times());
+        PipelineRunner pipelines = new PipelineRunner(
+                names, executor, config, outside, contexts, services.gather().times());
         ExplainOnCluster explain = new ExplainOnCluster(
-                names, executor, config, writes, contexts, new ExplainReply(services.shards(), services.cache(), process));
+                names,
+                executor,
+                config,
+                writes,
+                contexts,
+                new ExplainReply(services.shards(), services.cache(), process));
         WatchOnCluster watch = new WatchOnCluster(
                 services,
-                (namespace, filter, operation) ->
-                        pipelines.read(namespace, List.of(new RawBuilder().put("$match", filter).build()), operation));
+                (namespace, filter, operation) -> pipelines.read(
+                        namespace,
+                        List.of(new RawBuilder().put("$match", filter).build()),
+                        operation));
         CollectionCommands collections = new CollectionCommands(services);
         IndexCommands indexes = new IndexCommands(services);
         AggregateOnCluster aggregate = new AggregateOnCluster(
@@ -71,7 +80,9 @@ public final class DataCommands {
                 aggregate,
                 (namespace, operation) ->
                         services.cache().latest(namespace, operation).isSharded()));
-        all.addAll(new WriteCommands(names, writes, new ConfigWrites(services), new ShardWriteConcern(services), cursors).all());
+        all.addAll(
+                new WriteCommands(names, writes, new ConfigWrites(services), new ShardWriteConcern(services), cursors)
+                        .all());
         all.addAll(collections.all());
         all.addAll(indexes.all());
         all.addAll(new ListCommands(services).all());

@@ -30,7 +30,12 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     private final PipelineRunner pipelines;
     private final RouterContexts contexts;
 
-    DistinctOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, PipelineRunner pipelines, RouterContexts contexts) {
+    DistinctOnCluster(
+            NameResolver names,
+            PlanExecutor executor,
+            ConfigPassage config,
+            PipelineRunner pipelines,
+            RouterContexts contexts) {
         super(CrudSpecs.DISTINCT);
         this.names = names;
         this.executor = executor;
@@ -75,6 +80,7 @@ final class DistinctOnCluster extends DeclaredCommand<DistinctRequest> {
     }
 
     private DistinctValues newUnion(DistinctRequest request, Collation collation, Operation operation) {
-        return new DistinctValues(FieldPath.of(request.key()), contexts.create(operation).with(collation));
+        return new DistinctValues(
+                FieldPath.of(request.key()), contexts.create(operation).with(collation));
     }
 }

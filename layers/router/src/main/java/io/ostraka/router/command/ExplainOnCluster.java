@@ -57,7 +57,13 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private final RouterContexts contexts;
     private final ExplainReply replies;
 
-    ExplainOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, RoutedWrites writes, RouterContexts contexts, ExplainReply replies) {
+    ExplainOnCluster(
+            NameResolver names,
+            PlanExecutor executor,
+            ConfigPassage config,
+            RoutedWrites writes,
+            RouterContexts contexts,
+            ExplainReply replies) {
         super(CrudSpecs.EXPLAIN);
         this.names = names;
         this.executor = executor;
@@ -74,19 +80,27 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         }
         String command = request.command().firstName();
         if ("aggregate".equals(command)) {
-            return aggregate(AggregateRequest.parse(withExplainOption(request)), request.command(), request.verbosity(), operation);
+            return aggregate(
+                    AggregateRequest.parse(withExplainOption(request)),
+                    request.command(),
+                    request.verbosity(),
+                    operation);
         }
         if ("mapReduce".equalsIgnoreCase(command)) {
             MapReduceRequest mapReduce = MapReduceRequest.parse(request.fields());
             return aggregate(
-                    AggregateRequest.parse(mapReduce.aggregateFields()), mapReduce.aggregate(), request.verbosity(), operation);
+                    AggregateRequest.parse(mapReduce.aggregateFields()),
+                    mapReduce.aggregate(),
+                    request.verbosity(),
+                    operation);
         }
         Explained explained = parse(request, operation);
         return names.read(explained.namespace(), operation, name -> {
             if (!(name instanceof ResolvedName.View view)) {
                 return explainCommand(explained, request, operation);
             }
-            Supplier<AggregateRequest> pipeline = explained.onView()
+            Supplier<AggregateRequest> pipeline = explained
+                    .onView()
                     .orElseThrow(() -> ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
                             "Namespace %s is a view, not a collection", explained.namespace()));
             return explainView(pipeline.get(), view, request.verbosity(), operation);
@@ -102,9 +116,11 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
 
     private RawDocument aggregate(
             AggregateRequest original, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
-        AggregateRequest request = original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
+        AggregateRequest request =
+                original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
         if (WatchOnCluster.concerns(request)) {
-            throw ErrorCode.COMMAND_NOT_SUPPORTED.because("explain of a change stream is not supported by this version");
+            throw ErrorCode.COMMAND_NOT_SUPPORTED.because(
+                    "explain of a change stream is not supported by this version");
         }
         return names.read(
                 PipelineRunner.namespace(request),
@@ -123,17 +139,21 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private RawDocument explainPipeline(
             AggregateRequest request, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
         Namespace namespace = PipelineRunner.namespace(request);
-        Pipeline pipeline = Pipeline.optimized(request.pipeline(), Variables.of(request.let(), contexts.create(operation)));
+        Pipeline pipeline =
+                Pipeline.optimized(request.pipeline(), Variables.of(request.let(), contexts.create(operation)));
         PipelineRunner.checkPermit(namespace, pipeline, request.pipeline(), operation);
         RouterQuery.Aggregate query = new RouterQuery.Aggregate(
                 pipeline, request.pipeline(), request.collation(), RouterQuery.JoinPushdown.ALL, Optional.empty());
         return executor.explain(namespace, query, operation, plan -> {
-            Pipeline onShards = plan instanceof RouterPlan.SplitPipeline split ? split.split().shards() : pipeline;
+            Pipeline onShards = plan instanceof RouterPlan.SplitPipeline split
+                    ? split.split().shards()
+                    : pipeline;
             RawBuilder shardCommand = Forward.without(command, Set.of("pipeline", "cursor", "explain"))
                     .put("pipeline", Stage.toBson(onShards.stages()))
                     .openDocument("cursor")
                     .close();
-            return replies.aggregate(query, plan, askShards(plan, shardCommand.build(), verbosity, operation), command, operation);
+            return replies.aggregate(
+                    query, plan, askShards(plan, shardCommand.build(), verbosity, operation), command, operation);
         });
     }
 
@@ -142,7 +162,11 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         return executor.explain(explained.namespace(), explained.query(), operation, plan -> {
             RawDocument shardCommand = explained.shardCommand().apply(plan).build();
             return replies.command(
-                    explained.kind(), plan, askShards(plan, shardCommand, request.verbosity(), operation), request, operation);
+                    explained.kind(),
+                    plan,
+                    askShards(plan, shardCommand, request.verbosity(), operation),
+                    request,
+                    operation);
         });
     }
 
@@ -150,7 +174,9 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             RouterPlan plan, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
         return executor.send(
                 plan,
-                () -> new RawBuilder(command.size() + 256).put("explain", command).put("verbosity", verbosity.word()),
+                () -> new RawBuilder(command.size() + 256)
+                        .put("explain", command)
+                        .put("verbosity", verbosity.word()),
                 operation);
     }
 
@@ -200,7 +226,8 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
                 yield write(request, modify.collection(), writes.query(modify, command, operation));
             }
             default ->
-                throw ErrorCode.COMMAND_NOT_FOUND.because("Explain failed due to unknown command: %s", command.firstName());
+                throw ErrorCode.COMMAND_NOT_FOUND.because(
+                        "Explain failed due to unknown command: %s", command.firstName());
         };
     }
 

@@ -42,7 +42,8 @@ final class ExplainReply {
         this.process = process;
     }
 
-    RawDocument command(Kind kind, RouterPlan plan, List<RawDocument> answers, ExplainRequest request, Operation operation) {
+    RawDocument command(
+            Kind kind, RouterPlan plan, List<RawDocument> answers, ExplainRequest request, Operation operation) {
         String stage = stage(kind, plan);
         BsonArray plans = new BsonArray();
         BsonArray executions = new BsonArray();
@@ -121,7 +122,11 @@ final class ExplainReply {
     }
 
     RawDocument aggregate(
-            RouterQuery.Aggregate query, RouterPlan plan, List<RawDocument> answers, RawDocument sent, Operation operation) {
+            RouterQuery.Aggregate query,
+            RouterPlan plan,
+            List<RawDocument> answers,
+            RawDocument sent,
+            Operation operation) {
         Optional<Pipeline.Split> split =
                 plan instanceof RouterPlan.SplitPipeline parts ? Optional.of(parts.split()) : Optional.empty();
         BsonDocument reply = new BsonDocument("mergeType", new BsonString("mongos"));
@@ -135,7 +140,8 @@ final class ExplainReply {
         if (split.isEmpty()) {
             reply.remove("mergeType");
         }
-        reply.putAll(TargetingExplanation.of(plan.selection(), query.pipeline().search().isEmpty()));
+        reply.putAll(TargetingExplanation.of(
+                plan.selection(), query.pipeline().search().isEmpty()));
         if (!reply.containsKey("whyBroadcast")) {
             new JoinBroadcasts(cache, plan.routing().namespace().database(), operation)
                     .firstReason(query.stages(), query.collation())
@@ -147,8 +153,7 @@ final class ExplainReply {
             ShardId shard = names.next();
             BsonDocument explained = answer.toBson();
             BsonDocument shown = new BsonDocument(
-                    "host",
-                    new BsonString(registry.get(shard, operation).primary()));
+                    "host", new BsonString(registry.get(shard, operation).primary()));
             for (String part : List.of("explainVersion", "queryPlanner", "executionStats", "stages")) {
                 if (explained.containsKey(part)) {
                     shown.append(part, explained.get(part));

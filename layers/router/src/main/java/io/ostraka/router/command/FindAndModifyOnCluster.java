@@ -31,8 +31,10 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
             case ResolvedName.ConfigCollection _ -> modifyOnConfigServers(request, operation);
             case ResolvedName.View _ ->
-                throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because("Namespace %s is a view, not a collection", request.namespace());
-            case ResolvedName.UserCollection _ -> writes.findAndModify(request, operation).orElseGet(() -> noMatch(request));
+                throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                        "Namespace %s is a view, not a collection", request.namespace());
+            case ResolvedName.UserCollection _ ->
+                writes.findAndModify(request, operation).orElseGet(() -> noMatch(request));
         };
     }
 
@@ -47,6 +49,9 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
         if (!request.remove()) {
             lastError.put("updatedExisting", false);
         }
-        return new RawBuilder().put("lastErrorObject", lastError.build()).put("value", BsonNull.VALUE).build();
+        return new RawBuilder()
+                .put("lastErrorObject", lastError.build())
+                .put("value", BsonNull.VALUE)
+                .build();
     }
 }

@@ -51,7 +51,13 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
     private final RouterContexts contexts;
     private final CursorRegistry cursors;
 
-    FindOnCluster(NameResolver names, PlanExecutor executor, ConfigPassage config, PipelineRunner pipelines, RouterContexts contexts, CursorRegistry cursors) {
+    FindOnCluster(
+            NameResolver names,
+            PlanExecutor executor,
+            ConfigPassage config,
+            PipelineRunner pipelines,
+            RouterContexts contexts,
+            CursorRegistry cursors) {
         super(CrudSpecs.FIND);
         this.names = names;
         this.executor = executor;
@@ -66,17 +72,26 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
         Namespace namespace = new Namespace(request.database(), request.collection());
         BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
         Result result = names.read(namespace, operation, name -> switch (name) {
-            case ResolvedName.ConfigCollection _ -> new Result.Cursor(config.forwardCursor(request.tailable(), operation));
-            case ResolvedName.View view -> new Result.Cursor(pipelines.cursor(AggregateRequest.of(request), view, operation));
+            case ResolvedName.ConfigCollection _ ->
+                new Result.Cursor(config.forwardCursor(request.tailable(), operation));
+            case ResolvedName.View view ->
+                new Result.Cursor(pipelines.cursor(AggregateRequest.of(request), view, operation));
             case ResolvedName.UserCollection _ -> {
                 RouterQuery.Read query = query(request, contexts.create(operation));
-                yield executor.read(namespace, query, operation, plan -> open(request, query.filter(), plan, batch, operation));
+                yield executor.read(
+                        namespace, query, operation, plan -> open(request, query.filter(), plan, batch, operation));
             }
         });
         return switch (result) {
             case Result.Complete(var reply) -> reply;
             case Result.Cursor(var cursor) ->
-                cursors.open(cursor, request.namespace(), batch, request.singleBatch(), request.noCursorTimeout(), operation);
+                cursors.open(
+                        cursor,
+                        request.namespace(),
+                        batch,
+                        request.singleBatch(),
+                        request.noCursorTimeout(),
+                        operation);
         };
     }
 
@@ -100,7 +115,14 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
         RawBuilder command = Forward.without(
                 original,
                 request.returnKey() || projectsOnRouter(request, filter)
-                        ? Set.of("skip", "limit", "ntoreturn", "returnKey", "singleBatch", "allowPartialResults", "projection")
+                        ? Set.of(
+                                "skip",
+                                "limit",
+                                "ntoreturn",
+                                "returnKey",
+                                "singleBatch",
+                                "allowPartialResults",
+                                "projection")
                         : Set.of("skip", "limit", "ntoreturn", "returnKey", "singleBatch", "allowPartialResults"));
         Set<Metadata> metadata = metadata(request);
         if (!metadata.isEmpty()) {
@@ -118,20 +140,27 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
             var _ = projection(request, operation); // No shard will validate it.
         }
         OpenOnShards.Opened opened = executor.open(
-                plan, () -> shardCommand(request, filter, plan, operation.request()), request.allowPartialResults(), operation);
+                plan,
+                () -> shardCommand(request, filter, plan, operation.request()),
+                request.allowPartialResults(),
+                operation);
         executor.countTargets(TargetCounters.Kind.FIND, plan);
         if (opened.partial()) {
             batch.with("partialResultsReturned", BsonBoolean.TRUE);
         }
         if (!(plan instanceof RouterPlan.OneShard)) {
-            return new Result.Cursor(executor.merge(opened.cursors(), merge(request, filter, plan.collation(), operation)));
+            return new Result.Cursor(
+                    executor.merge(opened.cursors(), merge(request, filter, plan.collation(), operation)));
         }
-        Optional<RawDocument> complete = opened.partial() ? Optional.empty() : opened.cursors().getFirst().whole();
+        Optional<RawDocument> complete = opened.partial()
+                ? Optional.empty()
+                : opened.cursors().getFirst().whole();
         if (complete.isPresent()) {
             return new Result.Complete(complete.get());
         }
         return new Result.Cursor(executor.merge(
-                opened.cursors(), new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), request.tailable())));
+                opened.cursors(),
+                new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), request.tailable())));
     }
 
     private MergedCursor.Shape merge(FindRequest request, Filter filter, Collation collation, Operation operation) {
@@ -144,11 +173,18 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
                     ? key.document()
                     : RawDocument.EMPTY;
         } else if (projectsOnRouter(request, filter)) {
-            Projector projector = Projector.of(projection(request, operation), filter, contexts.create(operation).with(collation));
+            Projector projector = Projector.of(
+                    projection(request, operation),
+                    filter,
+                    contexts.create(operation).with(collation));
             finish = document -> projector.apply(Metadata.decode(document, requested));
         }
         return new MergedCursor.Shape(
-                MergeOrder.of(request.sort(), filter, collation), request.skip(), request.limit(), finish, request.tailable());
+                MergeOrder.of(request.sort(), filter, collation),
+                request.skip(),
+                request.limit(),
+                finish,
+                request.tailable());
     }
 
     private Projection projection(FindRequest request, Operation operation) {
@@ -157,7 +193,9 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
 
     private static boolean projectsOnRouter(FindRequest request, Filter filter) {
         return !request.projection().isEmpty()
-                && (!request.sort().isEmpty() || GeoTests.near(filter).isPresent() || !metadata(request).isEmpty());
+                && (!request.sort().isEmpty()
+                        || GeoTests.near(filter).isPresent()
+                        || !metadata(request).isEmpty());
     }
 
     /** Returns the metadata that the shards must send with each document. */

@@ -45,7 +45,8 @@ final class OutputOnCluster implements OutputDestination {
     private final MovedTarget moved;
     private final RoutedWrites writes;
 
-    OutputOnCluster(ClusterServices services, CollectionCommands collections, IndexCommands indexes, RoutedWrites writes) {
+    OutputOnCluster(
+            ClusterServices services, CollectionCommands collections, IndexCommands indexes, RoutedWrites writes) {
         this.writes = writes;
         this.services = services;
         this.collections = collections;

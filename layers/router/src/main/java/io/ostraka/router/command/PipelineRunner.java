@@ -61,7 +61,13 @@ final class PipelineRunner {
     private final RouterContexts contexts;
     private final ReadTimes times;
 
-    PipelineRunner(NameResolver names, PlanExecutor executor, ConfigPassage config, OutsideDocuments outside, RouterContexts contexts, ReadTimes times) {
+    PipelineRunner(
+            NameResolver names,
+            PlanExecutor executor,
+            ConfigPassage config,
+            OutsideDocuments outside,
+            RouterContexts contexts,
+            ReadTimes times) {
         this.names = names;
         this.executor = executor;
         this.config = config;
@@ -86,7 +92,10 @@ final class PipelineRunner {
                 Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
                 yield pipeline.hasOwnDocuments()
                         ? new StreamCursor(operation, current -> runOnRouter(request, pipeline, current))
-                        : asCursor(request, open(request, pipeline, Sent.own(request, variables, operation), operation), operation);
+                        : asCursor(
+                                request,
+                                open(request, pipeline, Sent.own(request, variables, operation), operation),
+                                operation);
             }
         });
     }
@@ -107,7 +116,10 @@ final class PipelineRunner {
                 Pipeline pipeline = Pipeline.optimized(request.pipeline(), variables);
                 yield pipeline.hasOwnDocuments()
                         ? runOnRouter(request, pipeline, current)
-                        : finish(request, open(request, pipeline, Sent.own(request, variables, operation), operation), current);
+                        : finish(
+                                request,
+                                open(request, pipeline, Sent.own(request, variables, operation), operation),
+                                current);
             }
         });
     }
@@ -133,8 +145,9 @@ final class PipelineRunner {
 
     static Namespace namespace(AggregateRequest request) {
         String collection = request.collection()
-                .orElseThrow(() -> ErrorCode.INVALID_NAMESPACE.because(
-                        "{aggregate: 1} is not valid for this pipeline: name a collection, or begin with a stage that needs none"));
+                .orElseThrow(
+                        () -> ErrorCode.INVALID_NAMESPACE.because(
+                                "{aggregate: 1} is not valid for this pipeline: name a collection, or begin with a stage that needs none"));
         return new Namespace(request.database(), collection);
     }
 
@@ -175,7 +188,10 @@ final class PipelineRunner {
         boolean joins = pipeline.readsOthers();
         return executor.aggregate(
                 namespace,
-                () -> sent.query(pipeline, RouterQuery.JoinPushdown.ALL, joins ? times.causalSnapshot(operation) : Optional.empty()),
+                () -> sent.query(
+                        pipeline,
+                        RouterQuery.JoinPushdown.ALL,
+                        joins ? times.causalSnapshot(operation) : Optional.empty()),
                 operation,
                 plan -> {
                     if (joins && !(plan instanceof RouterPlan.OneShard)) {
@@ -189,17 +205,23 @@ final class PipelineRunner {
         if (plan instanceof RouterPlan.SplitPipeline split) {
             return openSplit(split, sent, operation);
         }
-        List<ShardCursor> cursors = executor.open(plan, sent::whole, false, operation).cursors();
+        List<ShardCursor> cursors =
+                executor.open(plan, sent::whole, false, operation).cursors();
         executor.countTargets(TargetCounters.Kind.AGGREGATE, plan);
         // Without a shard there is no input, but a stage such as $facet still returns a document.
         Pipeline rest = plan instanceof RouterPlan.NoShard ? pipeline : new Pipeline(List.of());
-        return new Opened(executor.merge(cursors, MergedCursor.Shape.PLAIN), rest, plan.collation(), plan.selection().snapshot());
+        return new Opened(
+                executor.merge(cursors, MergedCursor.Shape.PLAIN),
+                rest,
+                plan.collation(),
+                plan.selection().snapshot());
     }
 
     private Opened openSplit(RouterPlan.SplitPipeline plan, Sent sent, Operation operation) {
         Pipeline.Split split = plan.split();
         SourceCollation source = executor.sourceCollation(plan, operation);
-        List<ShardCursor> cursors = executor.open(plan, () -> sent.shardsPart(split), false, operation).cursors();
+        List<ShardCursor> cursors = executor.open(plan, () -> sent.shardsPart(split), false, operation)
+                .cursors();
         executor.countTargets(TargetCounters.Kind.AGGREGATE, plan);
         Collation collation = source.of(cursors);
         if (plan.joinsOnShards()) {
@@ -207,7 +229,11 @@ final class PipelineRunner {
         }
         MergedCursor.Shape merge = new MergedCursor.Shape(
                 split.mergeOrder().map(sort -> MergeOrder.by(sort, collation)), 0, 0, UnaryOperator.identity(), false);
-        return new Opened(executor.merge(cursors, merge), split.routerAfterMerge(), collation, plan.selection().snapshot());
+        return new Opened(
+                executor.merge(cursors, merge),
+                split.routerAfterMerge(),
+                collation,
+                plan.selection().snapshot());
     }
 
     private OpenCursor asCursor(AggregateRequest request, Opened opened, Operation operation) {
@@ -219,7 +245,9 @@ final class PipelineRunner {
     /** Runs the router's stages on the shards' results. */
     private DocumentStream finish(AggregateRequest request, Opened opened, StreamCursor.Current current) {
         return opened.rest()
-                .open(asStream(opened.shards(), current), context(request, opened.collation(), current.at(opened.snapshot())));
+                .open(
+                        asStream(opened.shards(), current),
+                        context(request, opened.collation(), current.at(opened.snapshot())));
     }
 
     /** Runs a pipeline whose first stage supplies its documents. */
@@ -280,7 +308,10 @@ final class PipelineRunner {
         RunContext context() {
             RunContext.Interruption interruption = () -> current.operation().checkAlive();
             ForeignCollections foreign = this::read;
-            return contexts.create(current.operation()).with(interruption).with(collation).with(foreign);
+            return contexts.create(current.operation())
+                    .with(interruption)
+                    .with(collation)
+                    .with(foreign);
         }
 
         DocumentStream read(Optional<String> collection, List<RawDocument> stages, BsonDocument let) {
@@ -289,7 +320,8 @@ final class PipelineRunner {
             Pipeline pipeline = Pipeline.optimized(stages, variables);
             if (collection.isEmpty()) {
                 RunContext context = context();
-                return ChargedStream.ofPipeline(pipeline.open(DocumentStream.of(List.of()), context), stages, let, context);
+                return ChargedStream.ofPipeline(
+                        pipeline.open(DocumentStream.of(List.of()), context), stages, let, context);
             }
             Namespace namespace = new Namespace(database, collection.get());
             Sent sent = Sent.foreign(collection.get(), stages, variables, collation, operation);
@@ -315,7 +347,8 @@ final class PipelineRunner {
         }
 
         private Variables bindSearchMeta(Optional<String> collection, List<RawDocument> stages, Variables variables) {
-            return SearchMetaVariable.bind(stages, variables, counting -> read(collection, counting, new BsonDocument()));
+            return SearchMetaVariable.bind(
+                    stages, variables, counting -> read(collection, counting, new BsonDocument()));
         }
 
         /** Reads at the pipeline's snapshot. If that has expired or predates a migration, reads the current state. */

@@ -46,7 +46,8 @@ sealed interface ResolvedName {
                         "Namespace %s is a view, not a collection, which %s needs",
                         request.namespace(), request.pipeline().getFirst().firstName());
             }
-            if (request.collation().isPresent() && !Collation.of(request.collation()).equals(collation())) {
+            if (request.collation().isPresent()
+                    && !Collation.of(request.collation()).equals(collation())) {
                 throw ErrorCode.OPTION_NOT_SUPPORTED_ON_VIEW.because(
                         "Cannot override a view's default collation: %s has %s", request.namespace(), collation());
             }

@@ -46,9 +46,9 @@ record RewrittenRows(Map<BsonValue, BsonDocument> before, Map<BsonValue, BsonDoc
         for (UpdateRequest.Statement statement : request.statements()) {
             Collation collation = Collation.of(statement.collation());
             RawDocument filter = names.translate(statement.filter());
-            Updater updater = parser.updater(filter, StatementParser.UpdateSpec.of(statement), collation, services.ids()::documentId);
-            DocumentTest test =
-                    FilterCompiler.compile(parser.filter(filter), context.with(collation));
+            Updater updater = parser.updater(
+                    filter, StatementParser.UpdateSpec.of(statement), collation, services.ids()::documentId);
+            DocumentTest test = FilterCompiler.compile(parser.filter(filter), context.with(collation));
             // With a sort any of them may be the one.
             boolean all = statement.multi() || statement.sort().isPresent();
             int found = 0;

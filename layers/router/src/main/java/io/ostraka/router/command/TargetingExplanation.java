@@ -36,8 +36,15 @@ final class TargetingExplanation {
     }
 
     private static BsonDocument describe(ShardSelection selection, ShardSelection.IndexLookup lookup) {
-        return new BsonDocument("indexName", new BsonString(selection.globalIndex().orElseThrow().index().name()))
-                .append("indexShards", new BsonArray(lookup.indexShards().stream().map(shard -> new BsonString(shard.name())).toList()))
+        return new BsonDocument(
+                        "indexName",
+                        new BsonString(
+                                selection.globalIndex().orElseThrow().index().name()))
+                .append(
+                        "indexShards",
+                        new BsonArray(lookup.indexShards().stream()
+                                .map(shard -> new BsonString(shard.name()))
+                                .toList()))
                 .append("entriesRead", new BsonInt32(lookup.entriesRead()));
     }
 
@@ -47,8 +54,11 @@ final class TargetingExplanation {
         for (GlobalIndex index : routing.globalIndexes()) {
             BsonDocument spec = index.spec().toBson().clone();
             if (index.readable() && spec.remove("partialFilterExpression") instanceof BsonDocument partial) {
-                GlobalIndex full = new GlobalIndex(index.name(), RawDocument.of(spec), index.entries(), true, true, index.zone());
-                if (GlobalIndexBounds.choose(List.of(full), selection.filter(), routing.collation(selection.collation())).isPresent()) {
+                GlobalIndex full =
+                        new GlobalIndex(index.name(), RawDocument.of(spec), index.entries(), true, true, index.zone());
+                if (GlobalIndexBounds.choose(
+                                List.of(full), selection.filter(), routing.collation(selection.collation()))
+                        .isPresent()) {
                     return "; global index '" + index.name() + "' is not used because its partial filter "
                             + MessageJson.of(partial) + " may exclude matches";
                 }

@@ -38,7 +38,12 @@ final class WriteCommands {
     private final ShardWriteConcern concern;
     private final CursorRegistry cursors;
 
-    WriteCommands(NameResolver names, RoutedWrites writes, ConfigWrites config, ShardWriteConcern concern, CursorRegistry cursors) {
+    WriteCommands(
+            NameResolver names,
+            RoutedWrites writes,
+            ConfigWrites config,
+            ShardWriteConcern concern,
+            CursorRegistry cursors) {
         this.names = names;
         this.writes = writes;
         this.config = config;
@@ -102,10 +107,8 @@ final class WriteCommands {
     private final class BulkWrite extends DeclaredCommand<BulkWriteRequest> {
         private final Insert insert = new Insert();
         // An update or delete that matches nothing may send no write that carries the concern.
-        private final Command<UpdateRequest> update =
-                new WriteConcernGate<>(new Update(), concern);
-        private final Command<DeleteRequest> delete =
-                new WriteConcernGate<>(new Delete(), concern);
+        private final Command<UpdateRequest> update = new WriteConcernGate<>(new Update(), concern);
+        private final Command<DeleteRequest> delete = new WriteConcernGate<>(new Delete(), concern);
 
         BulkWrite() {
             super(CrudSpecs.BULK_WRITE);
@@ -116,14 +119,13 @@ final class WriteCommands {
             BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
             BatchReply batch = BatchReply.first(
                     BulkWriteRequest.NAMESPACE, request.batchSize().orElse(FindRequest.FIRST_BATCH));
-            return results.reply(rows -> cursors
-                    .open(
-                            new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
-                            BulkWriteRequest.NAMESPACE,
-                            batch,
-                            false,
-                            false,
-                            operation));
+            return results.reply(rows -> cursors.open(
+                    new StreamCursor(operation, _ -> ChargedStream.ofListing(rows)),
+                    BulkWriteRequest.NAMESPACE,
+                    batch,
+                    false,
+                    false,
+                    operation));
         }
 
         private RawDocument run(BulkWriteRequest.Kind kind, Fields fields, Operation part) {

@@ -19,7 +19,8 @@ public final class CollectionReader {
         OpenOnShards.Opened opened = executor.onAllShards(
                 namespace,
                 operation,
-                plan -> executor.open(plan, () -> new RawBuilder().put("find", namespace.collection()), false, operation));
+                plan -> executor.open(
+                        plan, () -> new RawBuilder().put("find", namespace.collection()), false, operation));
         MergedCursor merged = executor.merge(opened.cursors(), MergedCursor.Shape.PLAIN);
         return new DocumentStream() {
             @Override

@@ -56,7 +56,8 @@ final class GlobalIndexLookup {
 
     /** Narrows the shards of a read. If the entries were read at a snapshot time, the result has that time too. */
     ShardSelection forRead() {
-        Optional<BsonTimestamp> time = selection.snapshot().or(() -> gather.times().causalSnapshot(operation));
+        Optional<BsonTimestamp> time =
+                selection.snapshot().or(() -> gather.times().causalSnapshot(operation));
         if (mayLag(time)) {
             return selection.withTarget(new Target(
                     selection.shards(), selection.target().whyUntargeted().map(_ -> SECONDARY_READ)));

@@ -45,10 +45,12 @@ final class ColocatedJoins {
         KeyJoins joins = KeyJoins.of(
                 pipeline,
                 local.key(),
-                join -> Optional.of(context.routingOf(new Namespace(routing.namespace().database(), join.collection())))
+                join -> Optional.of(context.routingOf(
+                                new Namespace(routing.namespace().database(), join.collection())))
                         .filter(ColocatedJoins::isPlain)
                         .flatMap(Routing::table)
-                        .filter(foreign -> join.matches(local.key(), foreign.key()) && context.isAligned(local, foreign))
+                        .filter(foreign ->
+                                join.matches(local.key(), foreign.key()) && context.isAligned(local, foreign))
                         .isPresent());
         return joins.stages() == 0 ? Optional.empty() : Optional.of(joins.split(pipeline));
     }

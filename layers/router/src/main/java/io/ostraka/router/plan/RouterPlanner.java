@@ -149,7 +149,8 @@ public final class RouterPlanner {
     private ShardSelection select(Routing routing, RouterQuery.Aggregate query) {
         Filter filter = foldConstants(routing, query.pipeline().pushdown().filter(), query.collation());
         // A search index can match values that a global index has under other keys.
-        return select(routing, filter, query.collation(), query.pipeline().search().isEmpty());
+        return select(
+                routing, filter, query.collation(), query.pipeline().search().isEmpty());
     }
 
     private static ShardSelection select(
@@ -163,7 +164,11 @@ public final class RouterPlanner {
 
     private static ShardSelection selectAll(Routing routing, Optional<RawDocument> collation) {
         return new ShardSelection(
-                routing, Filter.And.EVERYTHING, collation, new Target(routing.shards(), Optional.empty()), Optional.empty());
+                routing,
+                Filter.And.EVERYTHING,
+                collation,
+                new Target(routing.shards(), Optional.empty()),
+                Optional.empty());
     }
 
     private Filter foldConstants(Routing routing, Filter filter, Optional<RawDocument> collation) {

@@ -47,7 +47,13 @@ public record ShardSelection(
     /** Returns the selection of the shards that the global index named. */
     public ShardSelection narrowedTo(Set<ShardId> owners, IndexLookup cost) {
         return new ShardSelection(
-                routing, filter, collation, new Target(owners, Optional.empty()), globalIndex, Optional.of(cost), snapshot);
+                routing,
+                filter,
+                collation,
+                new Target(owners, Optional.empty()),
+                globalIndex,
+                Optional.of(cost),
+                snapshot);
     }
 
     public ShardSelection withTarget(Target other) {

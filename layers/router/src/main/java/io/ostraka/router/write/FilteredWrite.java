@@ -90,10 +90,13 @@ final class FilteredWrite {
                 statement, Optional.of(StatementParser.UpdateSpec.of(statement)), statement.upsert(), parser, ids);
     }
 
-    static FilteredWrite of(FindAndModifyRequest request, RawDocument command, StatementParser parser, Supplier<ObjectId> ids) {
+    static FilteredWrite of(
+            FindAndModifyRequest request, RawDocument command, StatementParser parser, Supplier<ObjectId> ids) {
         return new FilteredWrite(
                 new FindAndModify(request, command),
-                request.update().map(change -> new StatementParser.UpdateSpec(change, request.arrayFilters(), Optional.empty())),
+                request.update()
+                        .map(change ->
+                                new StatementParser.UpdateSpec(change, request.arrayFilters(), Optional.empty())),
                 request.upsert(),
                 parser,
                 ids);
@@ -109,7 +112,10 @@ final class FilteredWrite {
 
     RouterQuery.Write query() {
         return new RouterQuery.Write(
-                this::filter, statement.collation(), statement.multi(), upsert ? Optional.of(this::newDocument) : Optional.empty());
+                this::filter,
+                statement.collation(),
+                statement.multi(),
+                upsert ? Optional.of(this::newDocument) : Optional.empty());
     }
 
     Filter filter() {
@@ -124,7 +130,10 @@ final class FilteredWrite {
         if (newDocument == null || !newDocument.collation().equals(collation)) {
             newDocument = new NewDocument(
                     collation,
-                    supplied().orElseGet(() -> parser.updater(statement.filter(), update.orElseThrow(), collation, this::generateId).upsert()));
+                    supplied()
+                            .orElseGet(() -> parser.updater(
+                                            statement.filter(), update.orElseThrow(), collation, this::generateId)
+                                    .upsert()));
         }
         return newDocument.document();
     }
@@ -145,7 +154,11 @@ final class FilteredWrite {
         }
         RawBuilder supplying = without(Set.of("c", "upsertSupplied")).openDocument("c");
         update.orElseThrow().constants().ifPresent(supplying::elements);
-        return supplying.put("new", document).close().put("upsertSupplied", true).build();
+        return supplying
+                .put("new", document)
+                .close()
+                .put("upsertSupplied", true)
+                .build();
     }
 
     /** Throws the error that a shard would report for an invalid write. For a write that reaches no shard. */
@@ -170,7 +183,11 @@ final class FilteredWrite {
                 .openDocument("query")
                 .openArray("$and")
                 .put("0", statement.filter())
-                .put("1", new RawBuilder().put("_id", new BsonObjectId(generatedId)).build())
+                .put(
+                        "1",
+                        new RawBuilder()
+                                .put("_id", new BsonObjectId(generatedId))
+                                .build())
                 .close()
                 .close()
                 .build();

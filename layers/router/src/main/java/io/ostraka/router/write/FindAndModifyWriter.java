@@ -41,7 +41,14 @@ final class FindAndModifyWriter {
     private final RoutingCache cache;
     private final Operation operation;
 
-    FindAndModifyWriter(FilteredWrite write, StatementRouter router, CrossShardStatement crossShard, ConflictBackoff backoff, ScatterGather gather, RoutingCache cache, Operation operation) {
+    FindAndModifyWriter(
+            FilteredWrite write,
+            StatementRouter router,
+            CrossShardStatement crossShard,
+            ConflictBackoff backoff,
+            ScatterGather gather,
+            RoutingCache cache,
+            Operation operation) {
         this.write = write;
         this.router = router;
         this.crossShard = crossShard;
@@ -83,7 +90,9 @@ final class FindAndModifyWriter {
             }
             return router.route(write, 0, plan);
         } catch (CommandException error) {
-            throw StatementRouter.mayBeDueToFormerKey(error) ? cache.staleKeyError(routing, operation).orElse(error) : error;
+            throw StatementRouter.mayBeDueToFormerKey(error)
+                    ? cache.staleKeyError(routing, operation).orElse(error)
+                    : error;
         }
     }
 
@@ -99,9 +108,8 @@ final class FindAndModifyWriter {
     /** Returns empty if the internal transaction lost a conflict, so that nothing was written. */
     private Optional<RawDocument> send(ShardRequest request) {
         operation.proposes();
-        ShardAnswer answer = gather
-                .ask(operation.database(), List.of(request), operation)
-                .getFirst();
+        ShardAnswer answer =
+                gather.ask(operation.database(), List.of(request), operation).getFirst();
         if (answer instanceof ShardAnswer.Failed failed) {
             CommandException error = failed.error();
             boolean needsTransaction = error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD;

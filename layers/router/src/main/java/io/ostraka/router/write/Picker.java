@@ -85,18 +85,23 @@ public final class Picker {
      * @throws io.ostraka.core.error.CommandException StaleConfig if the routing table is outdated
      */
     Pick pick(
-            RouterPlan plan, FilteredStatement statement, Optional<Supplier<ShardId>> upsertShard, int place, Operation operation) {
+            RouterPlan plan,
+            FilteredStatement statement,
+            Optional<Supplier<ShardId>> upsertShard,
+            int place,
+            Operation operation) {
         Routing routing = plan.routing();
         Set<ShardId> targets = plan.shards();
-        Optional<MergeOrder> order =
-                MergeOrder.of(statement.sort().orElse(RawDocument.EMPTY), plan.selection().filter(), plan.collation());
-        Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt = time -> executor.shardsToWrite(plan, time, operation).stream()
-                .map(shard -> new ShardRequest(shard, find(routing, shard, statement, order.isPresent(), operation), Map.of(), true))
-                .toList();
+        Optional<MergeOrder> order = MergeOrder.of(
+                statement.sort().orElse(RawDocument.EMPTY), plan.selection().filter(), plan.collation());
+        Function<Optional<BsonTimestamp>, List<ShardRequest>> findsAt =
+                time -> executor.shardsToWrite(plan, time, operation).stream()
+                        .map(shard -> new ShardRequest(
+                                shard, find(routing, shard, statement, order.isPresent(), operation), Map.of(), true))
+                        .toList();
         List<ShardRequest> finds = findsAt.apply(Optional.empty());
         boolean retryable = operation.options().txnNumber().isPresent() && !operation.isInTransaction();
-        Optional<BsonTimestamp> attempt =
-                retryable ? Optional.of(gather.times().next()) : Optional.empty();
+        Optional<BsonTimestamp> attempt = retryable ? Optional.of(gather.times().next()) : Optional.empty();
         List<ShardRequest> requests = new ArrayList<>(finds);
         if (!operation.isInTransaction()) {
             requests.replaceAll(ReadForWrite::of);
@@ -115,8 +120,8 @@ public final class Picker {
                 return new Pick(Optional.of(new Found(answer.shard(), RawDocument.EMPTY)), attempt);
             }
         }
-        Optional<Found> found =
-                firstInHintedIndex(database, requests, answers.subList(0, finds.size()), order, statement.hint(), operation);
+        Optional<Found> found = firstInHintedIndex(
+                database, requests, answers.subList(0, finds.size()), order, statement.hint(), operation);
         if ((found.isEmpty() || order.isPresent()) && targets.size() > 1 && !operation.isInTransaction()) {
             // Only a common snapshot finds a document that a shard key update is moving between shards.
             // The replies above have advanced this router's time past every acknowledged write.
@@ -185,7 +190,8 @@ public final class Picker {
         return Arrays.compareUnsigned(order.keyOf(one.document()), order.keyOf(other.document())) < 0;
     }
 
-    private static RawDocument find(Routing routing, ShardId shard, FilteredStatement statement, boolean ordered, Operation operation) {
+    private static RawDocument find(
+            Routing routing, ShardId shard, FilteredStatement statement, boolean ordered, Operation operation) {
         RawDocument sort = statement.sort().orElse(RawDocument.EMPTY);
         RawBuilder find = new RawBuilder()
                 .put("find", routing.namespace().collection())

@@ -26,7 +26,9 @@ public final class RoutedWrites {
 
     public RawDocument insert(InsertRequest request, boolean ordered, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        return new BatchWriter(services, namespace, new InsertStatements(request, services.ids()), ordered, false, operation).run();
+        return new BatchWriter(
+                        services, namespace, new InsertStatements(request, services.ids()), ordered, false, operation)
+                .run();
     }
 
     public RawDocument update(UpdateRequest request, boolean ordered, Operation operation) {
@@ -38,7 +40,8 @@ public final class RoutedWrites {
 
     public RawDocument delete(DeleteRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        Statements statements = new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
+        Statements statements =
+                new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
         return new BatchWriter(services, namespace, statements, request.ordered(), false, operation).run();
     }
 
@@ -65,12 +68,15 @@ public final class RoutedWrites {
 
     /** Returns what the planner receives for the first statement of an update. */
     public RouterQuery.Write firstQuery(UpdateRequest request, Operation operation) {
-        return FilteredWrite.of(request.statements().getFirst(), parser(request.let(), operation), services.ids()::documentId).query();
+        return FilteredWrite.of(
+                        request.statements().getFirst(), parser(request.let(), operation), services.ids()::documentId)
+                .query();
     }
 
     /** Returns what the planner receives for the first statement of a delete. */
     public RouterQuery.Write firstQuery(DeleteRequest request, Operation operation) {
-        return FilteredWrite.of(request.statements().getFirst(), parser(request.let(), operation)).query();
+        return FilteredWrite.of(request.statements().getFirst(), parser(request.let(), operation))
+                .query();
     }
 
     /** Returns what the planner receives for a {@code findAndModify}. */

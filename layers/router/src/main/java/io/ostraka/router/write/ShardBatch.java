@@ -48,7 +48,12 @@ final class ShardBatch {
     /** The command: the client's own words around these statements. */
     ShardRequest request(String field, Routing routing, Operation operation) {
         return request(
-                Forward.without(operation.request(), Set.of(field)), Map.of(field, statements), indexes, routing, shard, operation);
+                Forward.without(operation.request(), Set.of(field)),
+                Map.of(field, statements),
+                indexes,
+                routing,
+                shard,
+                operation);
     }
 
     /** Adds the shard's version to a client's write, and the statement IDs if the write is retryable. */
@@ -60,7 +65,11 @@ final class ShardBatch {
             ShardId shard,
             Operation operation) {
         addSession(routing.addVersions(command, shard), indexes, operation);
-        return new ShardRequest(shard, command.build(), sequences, operation.options().txnNumber().isPresent());
+        return new ShardRequest(
+                shard,
+                command.build(),
+                sequences,
+                operation.options().txnNumber().isPresent());
     }
 
     /** Adds the numbers by which a shard recognises statements it has run. */

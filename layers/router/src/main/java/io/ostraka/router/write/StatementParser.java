@@ -38,7 +38,8 @@ public final class StatementParser {
      *
      * @param constants the statement's own variables
      */
-    public record UpdateSpec(Modification modification, Optional<RawDocument> arrayFilters, Optional<RawDocument> constants) {
+    public record UpdateSpec(
+            Modification modification, Optional<RawDocument> arrayFilters, Optional<RawDocument> constants) {
         public static UpdateSpec of(UpdateRequest.Statement statement) {
             return new UpdateSpec(statement.update(), statement.arrayFilters(), statement.constants());
         }
@@ -51,7 +52,10 @@ public final class StatementParser {
     /** Compiles an update. {@code ids} supplies the {@code _id} of an upsert that names none. */
     public Updater updater(RawDocument filter, UpdateSpec spec, Collation collation, Supplier<ObjectId> ids) {
         Variables all = variables(spec);
-        return Updater.of(parse(spec, all), FilterParser.parseQuery(filter, all), new UpdateContext(context.with(collation), ids));
+        return Updater.of(
+                parse(spec, all),
+                FilterParser.parseQuery(filter, all),
+                new UpdateContext(context.with(collation), ids));
     }
 
     void validate(UpdateSpec spec) {
@@ -65,7 +69,9 @@ public final class StatementParser {
     }
 
     private Variables variables(UpdateSpec spec) {
-        return spec.constants().map(constants -> variables.with(constants.toBson())).orElse(variables);
+        return spec.constants()
+                .map(constants -> variables.with(constants.toBson()))
+                .orElse(variables);
     }
 
     private static Update parse(UpdateSpec spec, Variables variables) {

@@ -45,10 +45,15 @@ final class StatementRouter {
         return switch (plan) {
             case RouterPlan.NoShard _ -> noMatch(write);
             case RouterPlan.OneShard one -> toShard(write, plan, one.shard());
-            case RouterPlan.Scatter _ -> toShards(write, plan, executor.shardsToWrite(plan, Optional.empty(), operation), unchanged);
+            case RouterPlan.Scatter _ ->
+                toShards(write, plan, executor.shardsToWrite(plan, Optional.empty(), operation), unchanged);
             case RouterPlan.UpdateThenUpsert both ->
                 new Route.UpdateOrUpsert(
-                        toShards(write, plan, plan.shards(), write.matching(write.statement().filter())),
+                        toShards(
+                                write,
+                                plan,
+                                plan.shards(),
+                                write.matching(write.statement().filter())),
                         toShard(write, plan, both.upsertShard()));
             case RouterPlan.LocateThenWrite _ -> locate(write, index, plan);
             case RouterPlan.SplitPipeline _ -> throw new IllegalArgumentException("A write has no pipeline to split");
@@ -62,10 +67,15 @@ final class StatementRouter {
             return table.ownerOf(table.key().keyOf(write.newDocument(plan.collation())));
         };
         Picker.Pick pick = picker.pick(
-                plan, write.statement(), write.isUpsert() ? Optional.of(upsertShard) : Optional.empty(), index, operation);
+                plan,
+                write.statement(),
+                write.isUpsert() ? Optional.of(upsertShard) : Optional.empty(),
+                index,
+                operation);
         if (pick.found().isPresent()) {
             Picker.Found found = pick.found().get();
-            return new Route.Picked(found.shard(), write.matching(found.filter(write.statement().filter())), pick);
+            return new Route.Picked(
+                    found.shard(), write.matching(found.filter(write.statement().filter())), pick);
         }
         return write.isUpsert()
                 ? new Route.Picked(upsertShard.get(), write.inserting(write.newDocument(plan.collation())), pick)
@@ -79,14 +89,19 @@ final class StatementRouter {
 
     private Route toShard(FilteredWrite write, RouterPlan plan, ShardId shard) {
         RawDocument statement = write.statement().raw();
-        return changesGlobalIndex(write, plan) ? new Route.Indexed(Set.of(shard), statement) : new Route.One(shard, statement);
+        return changesGlobalIndex(write, plan)
+                ? new Route.Indexed(Set.of(shard), statement)
+                : new Route.One(shard, statement);
     }
 
     private Route toShards(FilteredWrite write, RouterPlan plan, Set<ShardId> shards, RawDocument statement) {
-        return changesGlobalIndex(write, plan) ? new Route.Indexed(shards, statement) : new Route.Many(shards, statement);
+        return changesGlobalIndex(write, plan)
+                ? new Route.Indexed(shards, statement)
+                : new Route.Many(shards, statement);
     }
 
     private boolean changesGlobalIndex(FilteredWrite write, RouterPlan plan) {
-        return write.statement().multi() && IndexedMultiWrite.isNeeded(write.statement().raw(), plan.routing(), operation);
+        return write.statement().multi()
+                && IndexedMultiWrite.isNeeded(write.statement().raw(), plan.routing(), operation);
     }
 }

@@ -20,7 +20,8 @@ final class UpdateStatements implements Statements {
     private final StatementRouter router;
     private final Ids ids;
 
-    UpdateStatements(List<UpdateRequest.Statement> statements, StatementParser parser, StatementRouter router, Ids ids) {
+    UpdateStatements(
+            List<UpdateRequest.Statement> statements, StatementParser parser, StatementRouter router, Ids ids) {
         this.statements = statements;
         this.parser = parser;
         this.router = router;

@@ -66,7 +66,7 @@ class StructureTest {
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 
-    private static final JavaClasses CLASSES = new ClassFileImporter()
+    static final JavaClasses CLASSES = new ClassFileImporter()
             .importPaths(Stream.of(CHECKED.split(" "))
                     .map(module -> Path.of(Modules.directory(module), "target", "classes"))
                     .toList());
