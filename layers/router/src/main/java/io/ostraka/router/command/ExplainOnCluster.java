@@ -101,8 +101,8 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             }
             Supplier<AggregateRequest> pipeline = explained
                     .onView()
-                    .orElseThrow(() -> ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
-                            "Namespace %s is a view, not a collection", explained.namespace()));
+                    .orElseThrow(() ->
+                            ResolvedName.View.notWritable(explained.namespace().toString()));
             return explainView(pipeline.get(), view, request.verbosity(), operation);
         });
     }

@@ -5,7 +5,6 @@ import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.write.RoutedWrites;
@@ -30,9 +29,7 @@ final class FindAndModifyOnCluster extends DeclaredCommand<FindAndModifyRequest>
     public RawDocument run(FindAndModifyRequest request, Operation operation) {
         return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
             case ResolvedName.ConfigCollection _ -> modifyOnConfigServers(request, operation);
-            case ResolvedName.View _ ->
-                throw ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
-                        "Namespace %s is a view, not a collection", request.namespace());
+            case ResolvedName.View _ -> throw ResolvedName.View.notWritable(request.namespace());
             case ResolvedName.UserCollection _ ->
                 writes.findAndModify(request, operation).orElseGet(() -> noMatch(request));
         };

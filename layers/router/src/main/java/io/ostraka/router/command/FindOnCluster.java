@@ -168,10 +168,10 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
         UnaryOperator<RawDocument> finish =
                 requested.isEmpty() ? UnaryOperator.identity() : document -> Metadata.decode(document, requested);
         if (request.returnKey()) {
-            finish = document -> Metadata.decode(document, requested).metadata().find(Metadata.INDEX_KEY.field())
-                            instanceof RawCursor key
-                    ? key.document()
-                    : RawDocument.EMPTY;
+            finish = document -> {
+                RawCursor key = Metadata.decode(document, requested).metadata().find(Metadata.INDEX_KEY.field());
+                return key == null ? RawDocument.EMPTY : key.document();
+            };
         } else if (projectsOnRouter(request, filter)) {
             Projector projector = Projector.of(
                     projection(request, operation),

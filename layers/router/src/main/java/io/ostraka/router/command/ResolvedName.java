@@ -30,6 +30,12 @@ sealed interface ResolvedName {
 
         Collation collation();
 
+        /** Returns the error for an update or delete on a view. */
+        static CommandException notWritable(String namespace) {
+            return ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW.because(
+                    "Namespace %s is a view, not a collection", namespace);
+        }
+
         /**
          * Authorizes a request on this view, and rewrites it into one on the source.
          *

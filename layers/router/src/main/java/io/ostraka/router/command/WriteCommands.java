@@ -82,7 +82,9 @@ final class WriteCommands {
             }
             return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
                 case ResolvedName.ConfigCollection _ -> config.update(request, operation);
-                default -> writes.update(request, request.ordered(), operation);
+                case ResolvedName.View _ ->
+                    writes.reject(request, ResolvedName.View.notWritable(request.namespace()), operation);
+                case ResolvedName.UserCollection _ -> writes.update(request, request.ordered(), operation);
             };
         }
     }
@@ -99,7 +101,9 @@ final class WriteCommands {
             }
             return switch (names.resolve(new Namespace(request.database(), request.collection()), operation)) {
                 case ResolvedName.ConfigCollection _ -> config.delete(request, operation);
-                default -> writes.delete(request, operation);
+                case ResolvedName.View _ ->
+                    writes.reject(request, ResolvedName.View.notWritable(request.namespace()), operation);
+                case ResolvedName.UserCollection _ -> writes.delete(request, operation);
             };
         }
     }

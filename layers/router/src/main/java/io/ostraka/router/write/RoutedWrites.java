@@ -5,6 +5,7 @@ import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.gather.ClusterServices;
@@ -42,6 +43,22 @@ public final class RoutedWrites {
         Namespace namespace = new Namespace(request.database(), request.collection());
         Statements statements =
                 new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
+        return new BatchWriter(services, namespace, statements, request.ordered(), false, operation).run();
+    }
+
+    /** Replies to an update with a write error for each statement that would have run. */
+    public RawDocument reject(UpdateRequest request, CommandException error, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        Statements statements =
+                new RejectedStatements("updates", request.statements().size(), error);
+        return new BatchWriter(services, namespace, statements, request.ordered(), true, operation).run();
+    }
+
+    /** Replies to a delete with a write error for each statement that would have run. */
+    public RawDocument reject(DeleteRequest request, CommandException error, Operation operation) {
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        Statements statements =
+                new RejectedStatements("deletes", request.statements().size(), error);
         return new BatchWriter(services, namespace, statements, request.ordered(), false, operation).run();
     }
 

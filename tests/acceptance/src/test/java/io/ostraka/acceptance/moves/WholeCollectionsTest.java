@@ -221,6 +221,10 @@ class WholeCollectionsTest {
         assertThat(buckets.aggregate(List.of()).explain().get("shards", Document.class))
                 .containsOnlyKeys("shard1");
 
+        assertThatThrownBy(() -> buckets.deleteMany(new Document())).hasMessageContaining("is a view");
+        assertThatThrownBy(() -> buckets.updateOne(new Document(), Document.parse("{$set: {a: 1}}")))
+                .hasMessageContaining("is a view");
+
         MongoCollection<Document> places = database.getCollection("places");
         places.insertOne(new Document("_id", "oslo"));
         String join = "from: 'system.buckets.weather', as: 'found', ";
