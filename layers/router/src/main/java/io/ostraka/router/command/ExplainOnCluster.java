@@ -133,7 +133,9 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private RawDocument explainView(
             AggregateRequest request, ResolvedName.View view, ExplainRequest.Verbosity verbosity, Operation operation) {
         AggregateRequest expanded = view.expand(request, operation);
-        return explainPipeline(expanded, Sent.command(expanded, operation), verbosity, operation);
+        RawBuilder command = new RawBuilder().elements(Sent.command(expanded, operation));
+        expanded.let().ifPresent(variables -> command.put("let", variables));
+        return explainPipeline(expanded, command.build(), verbosity, operation);
     }
 
     private RawDocument explainPipeline(

@@ -125,7 +125,11 @@ final class OutsideDocuments {
                 opened -> read(opened.cursors(), (shard, row) -> withShard(row, shard), operation);
         if (ConfigPassage.concerns(namespace.database())) {
             return rows.apply(opener.open(
-                    namespace.database(), Set.of(ShardId.CONFIG), _ -> command.get().build(), false, operation));
+                    namespace.database(),
+                    Set.of(ShardId.CONFIG),
+                    _ -> command.get().build(),
+                    false,
+                    operation));
         }
         PlanExecutor executor = services.executor();
         return executor.onAllShards(

@@ -1,6 +1,5 @@
 package io.ostraka.router.command;
 
-import java.util.Set;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.core.bson.RawDocument;
@@ -36,6 +35,7 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
 import java.util.function.UnaryOperator;
@@ -167,7 +167,8 @@ final class PipelineRunner {
     private <T> T resolve(AggregateRequest request, Operation operation, Function<ResolvedName, T> read) {
         boolean ofRouter = ConfigPassage.concerns(request.database())
                 && !request.pipeline().isEmpty()
-                && ROUTER_SOURCES.contains(String.valueOf(request.pipeline().getFirst().firstName()));
+                && ROUTER_SOURCES.contains(
+                        String.valueOf(request.pipeline().getFirst().firstName()));
         if (request.collection().isEmpty() || ofRouter) {
             ConfigPassage.rejectLocal(request.database());
             return read.apply(new ResolvedName.UserCollection());

@@ -153,12 +153,16 @@ final class StatsCommands {
                 .run(
                         namespace,
                         operation,
-                        routing -> routing.isNowhere() ? emptyCollectionReply(namespace) : collectionReply(
-                                namespace,
-                                ask(namespace, routing, operation),
-                                routing.isSharded(),
-                                routing.table().map(table -> table.size()).orElse(1),
-                                routing.table().isEmpty() ? Optional.of(routing.primary()) : Optional.empty()));
+                        routing -> routing.isNowhere()
+                                ? emptyCollectionReply(namespace)
+                                : collectionReply(
+                                        namespace,
+                                        ask(namespace, routing, operation),
+                                        routing.isSharded(),
+                                        routing.table()
+                                                .map(table -> table.size())
+                                                .orElse(1),
+                                        routing.table().isEmpty() ? Optional.of(routing.primary()) : Optional.empty()));
     }
 
     private static RawDocument emptyCollectionReply(Namespace namespace) {

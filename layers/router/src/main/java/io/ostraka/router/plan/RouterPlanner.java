@@ -119,31 +119,28 @@ public final class RouterPlanner {
             return new RouterPlan.OneShard(
                     new ShardSelection(routing, filter, collation, target, Optional.empty()), false);
         }
-        if (write.multi() && write.upsert().isPresent()) {
-            return planMultiUpsert(
-                    select(routing, filter, collation, false),
-                    write.upsert().get().apply(routing.collation(collation)));
+        if (write.multi() && write.upsert()) {
+            return planMultiUpsert(select(routing, filter, collation, false));
         }
         ShardSelection selection = select(routing, filter, collation, true);
-        if (selection.target().isSingle() && write.upsert().isEmpty()) {
+        if (selection.target().isSingle() && !write.upsert()) {
             return new RouterPlan.OneShard(selection, false);
         }
         return write.multi() ? new RouterPlan.Scatter(selection) : new RouterPlan.LocateThenWrite(selection);
     }
 
-    /** A shard can decide to insert only if it owns both the new document and every possible match. */
-    private static RouterPlan planMultiUpsert(ShardSelection selection, RawDocument document) {
+    /** A shard can decide to insert only if it owns every possible match. It reports a document that belongs elsewhere. */
+    private static RouterPlan planMultiUpsert(ShardSelection selection) {
         RoutingTable table = selection.routing().table().orElseThrow();
-        ShardId owner = table.ownerOf(table.key().keyOf(document));
         // Counting shards that could hold only invalid UTF-8 would reject most non-ASCII ranges on an earlier key.
         Target ofValidText = Targeter.ofValidText(selection.routing(), selection.filter(), selection.collation());
-        if (!ofValidText.shards().equals(Set.of(owner))) {
+        if (!ofValidText.isSingle()) {
             throw ErrorCode.SHARD_KEY_NOT_FOUND.because(
                     "An upsert with multi: true must specify the full shard key %s in its filter", table.key());
         }
         return selection.target().isSingle()
                 ? new RouterPlan.OneShard(selection, false)
-                : new RouterPlan.UpdateThenUpsert(selection, owner);
+                : new RouterPlan.UpdateThenUpsert(selection, ofValidText.single());
     }
 
     private ShardSelection select(Routing routing, RouterQuery.Aggregate query) {

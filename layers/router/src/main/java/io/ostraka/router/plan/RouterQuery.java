@@ -1,12 +1,10 @@
 package io.ostraka.router.plan;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.pipeline.Pipeline;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -54,12 +52,7 @@ public sealed interface RouterQuery {
      * An update or delete statement, or a {@code findAndModify}.
      *
      * @param filter parses the filter, which an untracked collection does not need
-     * @param upsert for an upsert, builds the document that it would insert under a collation
      */
-    record Write(
-            Supplier<Filter> filter,
-            Optional<RawDocument> collation,
-            boolean multi,
-            Optional<Function<Collation, RawDocument>> upsert)
+    record Write(Supplier<Filter> filter, Optional<RawDocument> collation, boolean multi, boolean upsert)
             implements RouterQuery {}
 }

@@ -111,11 +111,7 @@ final class FilteredWrite {
     }
 
     RouterQuery.Write query() {
-        return new RouterQuery.Write(
-                this::filter,
-                statement.collation(),
-                statement.multi(),
-                upsert ? Optional.of(this::newDocument) : Optional.empty());
+        return new RouterQuery.Write(this::filter, statement.collation(), statement.multi(), upsert);
     }
 
     Filter filter() {

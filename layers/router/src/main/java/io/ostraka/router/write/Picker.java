@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.run.Metadata;
@@ -130,7 +131,36 @@ public final class Picker {
             List<ShardAnswer> consistent = gather.ask(database, atOneTime, operation);
             found = firstInHintedIndex(database, atOneTime, consistent, order, statement.hint(), operation);
         }
+        if (found.isEmpty()
+                && statement.hint().isPresent()
+                && upsertShard.flatMap(Picker::ifValid).isEmpty()) {
+            checkHint(
+                    database,
+                    requests.subList(0, finds.size()),
+                    statement.hint().get(),
+                    operation);
+        }
         return new Pick(found, attempt);
+    }
+
+    /** Rejects a hint that none of the shards accepts. For a write that reaches no shard, and so is not checked there. */
+    private void checkHint(String database, List<ShardRequest> finds, BsonValue hint, Operation operation) {
+        for (int i = 0; i < finds.size(); i++) {
+            ShardAnswer answer = askWithHint(database, finds.get(i), hint, operation);
+            boolean lacksIndex = answer instanceof ShardAnswer.Failed failed
+                    && failed.error().code() == ErrorCode.BAD_VALUE;
+            if (!lacksIndex || i == finds.size() - 1) {
+                var _ = answer.replyOrThrow();
+                return;
+            }
+        }
+    }
+
+    private ShardAnswer askWithHint(String database, ShardRequest find, BsonValue hint, Operation operation) {
+        RawDocument command =
+                new RawBuilder().elements(find.command()).put("hint", hint).build();
+        return gather.ask(database, List.of(find.withCommand(command)), operation)
+                .getFirst();
     }
 
     /**
@@ -149,13 +179,7 @@ public final class Picker {
         Optional<Found> found = first(answers, order);
         while (hint.isPresent() && found.isPresent() && hinted.add(found.get().shard)) {
             int position = answers.stream().map(ShardAnswer::shard).toList().indexOf(found.get().shard);
-            ShardRequest find = finds.get(position);
-            RawDocument command = new RawBuilder()
-                    .elements(find.command())
-                    .put("hint", hint.get())
-                    .build();
-            List<ShardAnswer> repeated = gather.ask(database, List.of(find.withCommand(command)), operation);
-            answers.set(position, repeated.getFirst());
+            answers.set(position, askWithHint(database, finds.get(position), hint.get(), operation));
             found = first(answers, order);
         }
         return found;

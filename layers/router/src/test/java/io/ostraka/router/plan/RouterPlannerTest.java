@@ -108,10 +108,7 @@ class RouterPlannerTest {
             case "find" -> new RouterQuery.Read(filter(argument), collation);
             case "write" ->
                 new RouterQuery.Write(
-                        () -> filter(argument),
-                        collation,
-                        options.containsKey("multi"),
-                        option(options, "upsert").map(document -> _ -> document));
+                        () -> filter(argument), collation, options.containsKey("multi"), options.containsKey("upsert"));
             case "aggregate" -> {
                 List<RawDocument> stages = BsonArray.parse(argument).stream()
                         .map(stage -> RawDocument.of(stage.asDocument()))

@@ -36,9 +36,8 @@ class HintedWritesTest {
             assertThat(things.deleteOne(empty(), new DeleteOptions().hintString(sparse))
                             .getDeletedCount())
                     .isZero();
-            assertThat(things.deleteOne(eq("rare", 3), new DeleteOptions().hintString("missing"))
-                            .getDeletedCount())
-                    .isZero();
+            ThreeShards.failsWith(
+                    2, false, () -> things.deleteOne(eq("rare", 3), new DeleteOptions().hintString("missing")));
         } finally {
             data.database().drop();
         }
