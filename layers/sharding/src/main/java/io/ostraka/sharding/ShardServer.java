@@ -15,11 +15,20 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopyPeers;
+import io.ostraka.sharding.mover.CopySource;
+import io.ostraka.sharding.mover.CopyTarget;
+import io.ostraka.sharding.mover.MigrationDonor;
+import io.ostraka.sharding.mover.MigrationRecipient;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.placement.LocalPlacements;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
+import io.ostraka.sharding.reshard.KeySample;
+import io.ostraka.sharding.reshard.ReshardDonor;
+import io.ostraka.sharding.reshard.ReshardRecipient;
 import io.ostraka.sharding.reshard.Resharder;
 import io.ostraka.sharding.shard.AddressReporter;
 import io.ostraka.sharding.shard.CollectionPreparation;
@@ -27,11 +36,9 @@ import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.DataSizesCommand;
 import io.ostraka.sharding.shard.HasRunCommand;
 import io.ostraka.sharding.shard.HistoryWindowCopier;
-import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.PlacementCommands;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.RangeDeleter;
-import io.ostraka.sharding.shard.ReshardRows;
 import io.ostraka.sharding.shard.RetainedOrphans;
 import io.ostraka.sharding.shard.ShapeCommands;
 import io.ostraka.sharding.shard.ShardGuard;
@@ -39,9 +46,12 @@ import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.ShardStateCommands;
 import io.ostraka.sharding.shard.SplitCommand;
 import io.ostraka.sharding.shard.Splitter;
-import io.ostraka.sharding.shard.StoredRows;
 import io.ostraka.sharding.shard.VersionCommands;
 import io.ostraka.sharding.shard.WriteBlockCleaner;
+import io.ostraka.sharding.state.MigrationDonorDocument;
+import io.ostraka.sharding.state.ReshardDonorDocument;
+import io.ostraka.sharding.state.StateCollection;
+import io.ostraka.sharding.state.StoredRows;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.sharding.transaction.TransactionService;
 import io.ostraka.wire.client.ClusterClient;
@@ -49,7 +59,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
-import java.util.stream.Stream;
+import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 
 /**
@@ -107,15 +117,9 @@ public final class ShardServer implements AutoCloseable {
         guard = parts.guard();
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
-        PlacementRefresher refresher = new PlacementRefresher(
-                member.snapshots(),
-                member.atomicWrite(),
-                config,
-                this::identity,
-                parts.clock(),
-                member.history()::orphanDelayMillis,
-                parts.refreshes());
-        deleter = new RangeDeleter(
+        LocalPlacements placements = new LocalPlacements(member.snapshots(), member.atomicWrite(), () -> member.writeUnits().primary().locks(), () -> identity().orElseThrow().shard(), clock, member.history()::orphanDelayMillis);
+PlacementRefresher refresher = new PlacementRefresher(placements, config, clock, parts.refreshes());
+deleter = new RangeDeleter(
                 member.snapshots(),
                 member.orphanDeleter(),
                 member.atomicWrite(),
@@ -127,30 +131,18 @@ public final class ShardServer implements AutoCloseable {
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.shortenHistoryTo(member.history()::expendableBefore);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
-        MoverParts moving = new MoverParts(
-                member.snapshots(),
-                member.writeUnits(),
-                member.atomicWrite(),
-                member.collections(),
-                member.indexes(),
-                member.sessions(),
-                member.mover(),
-                member.background(),
-                member.settings().ids(),
-                member.transactions(),
-                member.set()::configuredAddress,
-                member::disk,
-                parts.client(),
-                config,
-                refresher,
-                deleter,
-                parts.clock(),
-                MoveLimits.DEFAULT,
-                term,
-                parts.counters());
-        mover = new Mover(moving);
-        resharder = new Resharder(moving, this::identity);
-        splitter = new Splitter(
+        CopyJobs jobs = new CopyJobs(term, clock, MoveLimits.DEFAULT, member.background(), parts.counters());
+CopyPeers peers = new CopyPeers(jobs, client, config);
+CopySource source = new CopySource(member.snapshots(), member.sessions(), member.writeUnits());
+CopyTarget target = new CopyTarget(member.snapshots(), member.sessions(), member.mover(), member.writeUnits());
+mover = new Mover(jobs, source, refresher,
+request -> new MigrationDonor(request, member.set().configuredAddress(), jobs, peers, source, member.atomicWrite(), member.transactions(), placements, refresher, this.deleter),
+new MigrationRecipient(jobs, peers, target, member.atomicWrite(), member.collections(), member.indexes(), placements, refresher, deleter));
+resharder = new Resharder(jobs, peers, member.snapshots(), deleter,
+new ReshardDonor(jobs, source, member.atomicWrite(), placements, refresher),
+new ReshardRecipient(jobs, peers, target, member.atomicWrite(), member.collections(), member.settings().ids(), this::identity),
+new KeySample(member.snapshots(), member.writeUnits().indexer(), member.settings().ids(), member::disk));
+splitter = new Splitter(
                 member.snapshots(),
                 member.background(),
                 refresher,
@@ -164,18 +156,14 @@ public final class ShardServer implements AutoCloseable {
                 member.collections(),
                 member.indexes(),
                 member.collections().fromMigrate(),
-                member.atomicWrite(),
-                member.writeUnits(),
-                member.settings().clock());
+                placements, member.settings().clock());
         placement = new PlacementCommands(
                 member.snapshots(),
                 member.collections(),
                 member.collections().fromMigrate(),
                 member.indexes().fromMigrate(),
                 member.atomicWrite(),
-                member.transactions(),
-                refresher,
-                parts.guard(),
+                member.transactions(), placements, refresher, parts.guard(),
                 new Identities(),
                 deleter,
                 preparation);
@@ -232,10 +220,7 @@ public final class ShardServer implements AutoCloseable {
     /** The least T0 of the moves out of this shard and of reshardings, whose rows must stay; -1 for none. */
     private long followedFrom() {
         try (Snapshot snapshot = member.snapshot()) {
-            return Stream.of(MoveRows.DONATIONS, ReshardRows.DONORS)
-                    .flatMap(rows -> StoredRows.all(snapshot, rows).stream())
-                    .mapToLong(row -> row.getInt64("t0").getValue())
-                    .min()
+            return LongStream.concat(StateCollection.MIGRATION_DONORS.all(snapshot).stream().mapToLong(MigrationDonorDocument::startTime), StateCollection.RESHARD_DONORS.all(snapshot).stream().mapToLong(ReshardDonorDocument::startTime)).min()
                     .orElse(-1);
         }
     }

@@ -56,6 +56,6 @@ final class ShardStatistics {
         return counters.toBson()
                 .append("chunkMigrationConcurrency", new BsonInt32(Mover.STREAMS))
                 .append("rangeDeleterTasks", new BsonInt32(deleter.pending()))
-                .append("catalogCache", refreshes.toBson(guard.databases(), refresher.knownCollections()));
+                .append("catalogCache", refreshes.toBson(guard.databases().size(), refresher.knownCollections()));
     }
 }

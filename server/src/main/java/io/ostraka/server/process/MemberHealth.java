@@ -10,7 +10,7 @@ import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.StoredRows;
 import java.nio.file.Path;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;

@@ -8,7 +8,7 @@ import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.security.user.UserStore;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.StoredRows;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;

@@ -1,6 +1,7 @@
 package io.ostraka.router.routing;
 
 import io.ostraka.command.admin.RefreshCounters;
+import io.ostraka.command.request.cluster.RoutingReply;
 import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
@@ -11,15 +12,12 @@ import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.Chunk;
-import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.Generation;
-import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PastPlacements;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.remote.Shards;
@@ -27,12 +25,8 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.UnaryOperator;
-import java.util.stream.Collectors;
-import org.bson.BsonArray;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
@@ -191,43 +185,11 @@ public final class RoutingCache {
     }
 
     private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
-        Optional<DatabasePlacement> database = placement(reply);
-        if (!reply.getBoolean("tracked", BsonBoolean.FALSE).getValue()) {
-            return new Routing(namespace, database, Optional.empty());
-        }
-        Optional<RawDocument> collation =
-                Optional.ofNullable(reply.get("defaultCollation")).map(rules -> RawDocument.of(rules.asDocument()));
-        Set<UUID> formerly = reply.getArray("formerly", new BsonArray()).stream()
-                .map(uuid -> uuid.asBinary().asUuid())
-                .collect(Collectors.toSet());
-        Optional<TimeSeries> timeSeries =
-                Optional.ofNullable(reply.get("timeseriesFields")).map(fields -> TimeSeries.of(fields.asDocument()));
-        List<Chunk> chunks = ChunkCodec.decode(reply.getBinary("chunks").getData());
-        if (reply.getBoolean("full").getValue()) {
-            return new Routing(
-                    namespace,
-                    database,
-                    Optional.of(RoutingTable.of(head(namespace, reply), chunks)),
-                    collation,
-                    formerly,
-                    timeSeries);
-        }
-        return new Routing(
-                namespace, database, Optional.of(old.orElseThrow().with(chunks)), collation, formerly, timeSeries);
-    }
+        RoutingReply parsed = RoutingReply.parse(namespace, reply, old);
+return new Routing(namespace, placement(reply), parsed.table(), parsed.defaultCollation().map(RawDocument::of), parsed.formerUuids(), parsed.timeSeriesFields().map(TimeSeries::of));
+}
 
-    private static RoutingTable.Head head(Namespace namespace, BsonDocument reply) {
-        return new RoutingTable.Head(
-                namespace,
-                reply.getBinary("uuid").asUuid(),
-                ShardKey.of(reply.getDocument("key")),
-                reply.getBoolean("unique", BsonBoolean.FALSE).getValue(),
-                !reply.getBoolean("unsplittable", BsonBoolean.FALSE).getValue(),
-                new Generation(reply.getObjectId("epoch").getValue(), reply.getTimestamp("timestamp")),
-                GlobalIndex.allIn(reply));
-    }
-
-    /** Forgets everything. */
+/** Forgets everything. */
     public void flush() {
         entries.clear();
     }

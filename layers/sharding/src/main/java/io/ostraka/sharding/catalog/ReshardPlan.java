@@ -3,10 +3,7 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
-import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.Ownership;
-import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
@@ -178,11 +175,6 @@ public record ReshardPlan(
                 reversal);
     }
 
-    /** Returns the ownership of the copy until it is committed. */
-    public Ownership ownershipOfCopy() {
-        return Ownership.of(key, versionBefore(), KeyRanges.NONE);
-    }
-
     /** Where the documents are gathered, seen by nobody. */
     public Namespace hidden() {
         return new Namespace(namespace.database(), HIDDEN + uuid);
@@ -208,11 +200,6 @@ public record ReshardPlan(
     /** Shards that get chunks, each once. */
     public List<ShardId> recipients() {
         return parts.stream().map(Part::shard).distinct().sorted().toList();
-    }
-
-    /** A version below all chunks', for a shard that owns nothing of the new collection yet. */
-    private PlacementVersion versionBefore() {
-        return new PlacementVersion(newGeneration, 0, 0);
     }
 
     public BsonDocument toBson() {

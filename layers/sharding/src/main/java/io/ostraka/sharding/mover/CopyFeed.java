@@ -29,16 +29,16 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class CopyFeed {
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopySource source;
     private final Namespace namespace;
     private final UUID uuid;
     private final SessionFeed sessions;
 
-    protected CopyFeed(MoverParts parts, Namespace namespace, UUID uuid, boolean toSelf) {
-        this.parts = parts;
+    protected CopyFeed(CopyJobs jobs, CopySource source, Namespace namespace, UUID uuid, boolean toSelf) {
+        this.jobs = jobs; this.source = source;
         this.namespace = namespace;
         this.uuid = uuid;
-        sessions = new SessionFeed(parts, uuid, toSelf);
+        sessions = new SessionFeed(source, jobs.limits(), uuid, toSelf);
     }
 
     /** Collects one batch of a clone. */
@@ -88,14 +88,14 @@ public abstract class CopyFeed {
     }
 
     protected final CloneBatch cloneBatch(Optional<BsonBinary> after, CloneBatchSize size) {
-        long began = parts.clock().nanos();
-        boolean busy = parts.background().isYielding();
-        Collector batch = new Collector(size.next(parts.limits().pageBytes(busy), began));
+        long began = jobs.clock().nanos();
+        boolean busy = jobs.background().isYielding();
+        Collector batch = new Collector(size.next(jobs.limits().pageBytes(busy), began));
         boolean done;
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        try (Snapshot snapshot = source.snapshots().open()) {
             done = scan(snapshot, collection(snapshot), after.map(BsonBinary::getData), batch);
         }
-        parts.background().pace(began);
+        jobs.background().pace(began);
         return new CloneBatch(batch.documents, Optional.ofNullable(batch.last).map(BsonBinary::new), done, busy);
     }
 
@@ -112,17 +112,17 @@ public abstract class CopyFeed {
             Predicate<CatchUpBatch> isUrgent,
             Operation operation) {
         int maxBytes =
-                size.next(parts.limits().rowsBytes(), after, skip, parts.clock().nanos());
+                size.next(jobs.limits().rowsBytes(), after, skip, jobs.clock().nanos());
         long from = after;
         while (true) {
             CompletableFuture<Void> changed = nextChange();
             CatchUpBatch batch = read(from, from == after ? skip : 0, maxBytes);
             if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
-                size.sent(batch.more(), parts.clock().nanos());
+                size.sent(batch.more(), jobs.clock().nanos());
                 return batch;
             }
             from = batch.upTo();
-            CompletableFuture<Void> written = parts.snapshots().progress().reaches(from + 1);
+            CompletableFuture<Void> written = source.snapshots().progress().reaches(from + 1);
             try {
                 var _ = operation.waitFor(CompletableFuture.anyOf(changed, written), poll.nanosLeft());
             } finally {
@@ -132,7 +132,7 @@ public abstract class CopyFeed {
     }
 
     private CatchUpBatch read(long after, int skip, int maxBytes) {
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        try (Snapshot snapshot = source.snapshots().open()) {
             CollectionEntry collection = collection(snapshot);
             return OplogBatch.read(
                             snapshot,
@@ -140,8 +140,7 @@ public abstract class CopyFeed {
                             after,
                             skip,
                             maxBytes,
-                            sessions,
-                            parts,
+                            sessions, jobs.limits(), source.units().format(),
                             (batch, entry) -> translate(snapshot, collection, entry, batch))
                     .finish(blockedAt());
         }

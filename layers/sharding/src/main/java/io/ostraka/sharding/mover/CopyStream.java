@@ -10,6 +10,7 @@ import io.ostraka.core.task.Task;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import io.ostraka.sharding.state.CopyPosition;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.Optional;
@@ -30,7 +31,7 @@ public abstract class CopyStream {
     private static final Logger LOG = LoggerFactory.getLogger(CopyStream.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyTarget target;
     private final SessionIntake sessions;
     private final int maxFailures;
     /** Killed to stop the stream, which also ends a request that the donor is holding. */
@@ -47,12 +48,12 @@ public abstract class CopyStream {
      * @param newUuid the copy's UUID, if it differs from the collection's
      * @param maxFailures the consecutive transient errors that end the stream; its owner then starts another
      */
-    protected CopyStream(MoverParts parts, String name, Optional<UUID> newUuid, int maxFailures) {
-        this.parts = parts;
+    protected CopyStream(CopyJobs jobs, CopyTarget target, String name, Optional<UUID> newUuid, int maxFailures) {
+        this.jobs = jobs; this.target = target;
         this.maxFailures = maxFailures;
-        task = parts.term().task(name);
+        task = jobs.term().task(name);
         fetching = task.operation();
-        sessions = new SessionIntake(parts, newUuid, request -> call(request, fetching));
+        sessions = new SessionIntake(jobs, target.sessions(), newUuid, request -> call(request, fetching));
     }
 
     /** Sends a request to the donor. Clone requests can come from a second thread. */
@@ -159,9 +160,9 @@ public abstract class CopyStream {
         try {
             while (!position.cloned() && isRunning()) {
                 CloneBatch batch = prefetched == null ? fetch(position) : fetching.await(prefetched);
-                long began = parts.clock().nanos();
+                long began = jobs.clock().nanos();
                 CopyPosition next = position.advance(batch);
-                boolean busy = batch.busy() || parts.background().isYielding();
+                boolean busy = batch.busy() || jobs.background().isYielding();
                 prefetched = busy || batch.done() ? null : Async.supply("clone-prefetch", () -> fetch(next));
                 CopyPosition committed = position();
                 applyCloned(batch, next, prefetched != null);
@@ -169,16 +170,15 @@ public abstract class CopyStream {
                 if (!position().equals(committed)) {
                     failures = 0;
                 }
-                parts.background().pace(began);
+                jobs.background().pace(began);
             }
         } finally {
             flush();
         }
     }
 
-    /** Waits for the search indexes of the target, until this stream is stopped. */
-    protected final void awaitSearchIndexes(Namespace target) {
-        parts.awaitSearchIndexes(target, fetching);
+    /** Waits for the search indexes of a collection, until this stream is stopped. */
+    protected final void awaitSearchIndexes(Namespace namespace) { target.awaitSearchIndexes(namespace, fetching);
     }
 
     private CloneBatch fetch(CopyPosition from) {

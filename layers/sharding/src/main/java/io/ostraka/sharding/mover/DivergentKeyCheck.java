@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  * the shard key index, so the document and its index key must be on the same side of the range's bounds.
  */
 @NullMarked
-record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
+record DivergentKeyCheck(CopyJobs jobs, CopySource source, MovePlan plan, KeyRange range) {
     /** One snapshot serves this many bytes of the scan. */
     private static final int BATCH_BYTES = 16 << 20;
 
@@ -30,7 +30,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
     boolean needsScan(CollectionEntry collection, ShardKey key) {
         return !key.placesByBytes()
                 && (maySeparate(plan.min(), key) || maySeparate(plan.max(), key))
-                && parts.units().primary().divergentKeys().mayExist(collection, key);
+                && source.units().primary().divergentKeys().mayExist(collection, key);
     }
 
     private static boolean maySeparate(BsonDocument bound, ShardKey key) {
@@ -53,7 +53,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
 
     /** Checks every owned document. {@code checkRunning} throws once the migration has ended. */
     void scan(CollectionEntry collection, ShardKey key, Runnable checkRunning) {
-        PrimaryState primary = parts.units().primary();
+        PrimaryState primary = source.units().primary();
         DivergentKeys known = primary.divergentKeys();
         // Neither this scan nor this term's writers see the documents of an inherited transaction.
         boolean complete = !primary.prepared().hasInherited();
@@ -61,8 +61,8 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
         RecordId after = RecordId.START;
         while (true) {
             checkRunning.run();
-            long began = parts.clock().nanos();
-            try (Snapshot snapshot = parts.snapshots().open();
+            long began = jobs.clock().nanos();
+            try (Snapshot snapshot = source.snapshots().open();
                     RecordCursor records = snapshot.stored(collection)
                             .bulkScan(RecordSpan.all(collection).after(after))) {
                 var included = limit.included(snapshot, collection);
@@ -83,7 +83,7 @@ record DivergentKeyCheck(MoverParts parts, MovePlan plan, KeyRange range) {
                 }
                 after = records.id();
             }
-            parts.background().pace(began);
+            jobs.background().pace(began);
         }
     }
 

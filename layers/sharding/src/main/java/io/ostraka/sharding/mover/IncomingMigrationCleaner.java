@@ -1,14 +1,15 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
-import io.ostraka.sharding.shard.MoveRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.MigrationRecipientDocument;
+import io.ostraka.sharding.state.StateCollection;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Predicate;
@@ -26,7 +27,7 @@ import org.slf4j.LoggerFactory;
 final class IncomingMigrationCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingMigrationCleaner.class);
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyPeers peers; private final Snapshots snapshots;
     private final Predicate<UUID> isRunning;
     private final BiConsumer<UUID, MovePlan.Decision> end;
 
@@ -34,26 +35,22 @@ final class IncomingMigrationCleaner {
     private final Map<UUID, Long> idleSince = new HashMap<>();
 
     /** {@code end} applies the outcome of a migration. */
-    IncomingMigrationCleaner(MoverParts parts, Predicate<UUID> isRunning, BiConsumer<UUID, MovePlan.Decision> end) {
-        this.parts = parts;
+    IncomingMigrationCleaner(CopyJobs jobs, CopyPeers peers, Snapshots snapshots, Predicate<UUID> isRunning, BiConsumer<UUID, MovePlan.Decision> end) {
+        this.jobs = jobs; this.peers = peers; this.snapshots = snapshots;
         this.isRunning = isRunning;
         this.end = end;
     }
 
     void check() {
-        Map<UUID, BsonDocument> stored;
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            stored = StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
-                    .collect(Collectors.toMap(row -> row.getBinary("_id").asUuid(), row -> row));
-        }
-        long now = parts.clock().nanos();
-        idleSince.keySet().retainAll(stored.keySet());
-        for (UUID plan : stored.keySet()) {
+        Set<UUID> stored = StateCollection.MIGRATION_RECIPIENTS.all(snapshots).stream().map(MigrationRecipientDocument::id).collect(Collectors.toSet());
+long now = jobs.clock().nanos();
+        idleSince.keySet().retainAll(stored);
+        for (UUID plan : stored) {
             if (isRunning.test(plan)) {
                 idleSince.remove(plan);
             } else if (now - idleSince.computeIfAbsent(plan, _ -> now)
-                    > parts.limits().abandonedMillis() * 1_000_000) {
-                BsonDocument reply = parts.config(new SettleMoveRequest(
+                    > jobs.limits().abandonedMillis() * 1_000_000) {
+                BsonDocument reply = peers.callConfig(new SettleMoveRequest(
                                 plan,
                                 "the recipient lost contact with the donor. Check that it can reach the donor's members.")
                         .toBson());

@@ -1,70 +1,79 @@
 package io.ostraka.sharding.mover;
 
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
-import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
+import static io.ostraka.sharding.state.StateCollection.MIGRATION_DONORS;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.layout.ShardKeyIndex;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.lock.LockTables;
+import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.sharding.catalog.MovePlan;
-import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
+import io.ostraka.sharding.placement.CriticalSection;
+import io.ostraka.sharding.placement.Holder;
+import io.ostraka.sharding.placement.LocalPlacements;
 import io.ostraka.sharding.protocol.MigrationReplies.DecisionReply;
 import io.ostraka.sharding.protocol.MigrationRequests.CommitMoveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveDecisionRequest;
-import io.ostraka.sharding.protocol.MigrationRequests.ReceiveReply;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
-import io.ostraka.sharding.protocol.MigrationRequests.ReceivedRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.SettleMoveRequest;
 import io.ostraka.sharding.remote.Interruptions;
-import io.ostraka.sharding.shard.MoveRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.shard.PlacementRefresher;
+import io.ostraka.sharding.shard.RangeDeleter;
+import io.ostraka.sharding.state.MigratedRange;
+import io.ostraka.sharding.state.MigrationDonorDocument;
 import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.storage.StorageFailure;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
-import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.Collections;
 import java.util.List;
-import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
-import java.util.function.BooleanSupplier;
-import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * The donor side of one migration. {@link #run} drives it to a decision while {@link MigrationFeed} serves the
- * recipient.
+ * The donor's side of one migration. {@link #run} performs these steps, while {@link MigrationFeed} serves the recipient's requests:
+ *
+ * <ol>
+ *   <li>{@link #start} stores the state document ({@code FOLLOWING}).
+ *   <li>{@link #copyRange} starts the recipient, which clones the range and catches up.
+ *   <li>{@link #enterCriticalSection} blocks writes ({@code BLOCKED}), waits for the recipient to apply the last of them, and
+ *       blocks reads ({@code COMMITTING}). If that takes too long, it returns to step 2.
+ *   <li>{@link #commit} lets the config servers change the owner. Each shard then adopts that decision by a refresh. The donor's
+ *       refresh gives up the range, ends the critical section and schedules the range deletion ({@code GIVEN}).
+ * </ol>
+ *
+ * <p>After a failover or a transient error, the config servers ask again, and a new instance resumes from the stored state.
  */
-final class MigrationDonor {
+@NullMarked
+public final class MigrationDonor {
     private static final Logger LOG = LoggerFactory.getLogger(MigrationDonor.class);
 
-    /** After so many attempts to block the range, clients' transactions that are open in it are aborted. */
-    private static final int STEPS_BACK = 3;
+    /** After this many failed critical sections, clients' open transactions in the range are aborted. */
+    private static final int ATTEMPTS_BEFORE_ABORTING_TRANSACTIONS = 3;
 
     /** The round trips to the recipient, and its commits, that a critical section needs. */
     private static final int CATCH_UP_ROUND_TRIPS = 10;
@@ -72,35 +81,44 @@ final class MigrationDonor {
     private static final long MAX_CATCH_UP_MILLIS = 20_000;
     private static final int MAX_LATE_CATCH_UPS = 7;
     private static final int MAX_LATE_WRITES = 1_000;
-
-    /** Aborts a migration whose recipient is reachable but cannot connect to the donor. */
-    private static final int MAX_SILENT_RESTARTS = 40;
-
-    /** Between two looks at whether a prepared transaction is decided. */
-    private static final long DECISION_LOOKS_MILLIS = 100;
+    private static final long PREPARED_POLL_MILLIS = 100;
 
     /**
-     * How a move ended.
+     * A migration to run.
      *
-     * @param reason why, if it did not succeed
-     * @param steps how long each took
+     * @param recipients the addresses of the recipient's members
+     * @param turn held during a critical section; all of this shard's outgoing migrations share it
+     */
+    public record Request(MovePlan plan, KeyRange range, List<String> recipients, ReentrantLock turn) {}
+
+    /**
+     * How a migration ended.
+     *
+     * @param reason the cause of an abort
+     * @param steps the duration of each step
      */
     record Outcome(MovePlan.Decision decision, String reason, BsonDocument steps) {}
 
-    private final MoverParts parts;
     private final MovePlan plan;
-    private final ReplicaSetClient recipient;
-    private final String self;
     private final KeyRange range;
-    private final CloneBatchSize batchSize = new CloneBatchSize();
-    private final CloneLimit cloneLimit = new CloneLimit();
-    private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
+    private final MigratedRange migration;
+    private final ReentrantLock turn;
+    private final String address;
+    private final CopyJobs jobs;
+    private final CopyPeers peers;
+    private final Snapshots snapshots;
+    private final WriteUnits units;
+    private final AtomicWrite atomicWrite;
+    private final Transactions transactions;
+    private final PlacementRefresher refresher;
+    private final RangeDeleter deleter;
+    private final CriticalSection criticalSection;
+    private final DivergentKeyCheck divergentKeys;
     private final CatchUpRounds rounds = new CatchUpRounds();
-    private final CatchUpLag lag = new CatchUpLag();
     private final Pull pull = new Pull();
     private final MoveSteps steps;
-    private final ReentrantLock criticalSection;
-    private volatile boolean closed;
+    private final MigrationFeed feed;
+    private final RecipientLink recipient;
 
     /** The critical sections in which the recipient had fetched the whole oplog but did not finish. */
     private int lateCatchUps;
@@ -108,156 +126,234 @@ final class MigrationDonor {
     /** The critical sections in which running writes did not finish. */
     private int lateWrites;
 
-    private BsonDocument sent = new BsonDocument();
+    /** The options and indexes that the recipient was last started with. */
+    private BsonDocument sentDefinition = new BsonDocument();
 
-    /**
-     * @param recipients the recipient's members
-     * @param self this member's address
-     * @param criticalSection shared by all of this shard's outgoing migrations
-     */
-    MigrationDonor(
-            MoverParts parts,
-            MovePlan plan,
-            KeyRange range,
-            List<String> recipients,
-            String self,
-            ReentrantLock criticalSection) {
-        this.criticalSection = criticalSection;
-        this.parts = parts;
-        this.plan = plan;
-        this.range = range;
-        recipient = new ReplicaSetClient(parts.client(), String.join(",", recipients));
-        this.self = self;
-        this.steps = new MoveSteps(parts.clock());
-    }
-
-    CloneBatchSize batchSize() {
-        return batchSize;
-    }
-
-    CloneLimit cloneLimit() {
-        return cloneLimit;
-    }
-
-    CatchUpBatchSize catchUpSize() {
-        return catchUpSize;
-    }
-
-    void recordCatchUp(CatchUpBatch batch) {
-        long oplogEnd = parts.snapshots().time();
-        lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
-        if (lag.isDiverging()) {
-            pull.failed(ErrorCode.OPERATION_FAILED.because(
-                    "The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.",
-                    plan.to()));
-        }
-        int changes = batch.changes().size() / catchUpSize.factor();
-        pull.caughtUp(rounds.afterBatch(
-                batch.upTo(), batch.more(), changes, oplogEnd, parts.clock().nanos()));
-    }
-
-    MovePlan plan() {
-        return plan;
-    }
-
-    KeyRange range() {
-        return range;
-    }
-
-    /** How far it is. */
-    MoveSteps steps() {
-        return steps;
-    }
-
-    /** What the recipient last said. */
-    Pull pull() {
-        return pull;
-    }
-
-    /** Ends the job at its next wait; the stored state is where the next one begins. */
-    void close() {
-        closed = true;
-        pull.changed();
-    }
-
-    private BsonBinary id() {
-        return new BsonBinary(plan.id());
-    }
-
-    private Optional<BsonDocument> stored() {
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            return StoredRows.get(snapshot, MoveRows.DONATIONS, id());
-        }
+    /** {@code address} is where the recipient reaches this member. */
+    public MigrationDonor(
+            Request request,
+            String address,
+            CopyJobs jobs,
+            CopyPeers peers,
+            CopySource source,
+            AtomicWrite atomicWrite,
+            Transactions transactions,
+            LocalPlacements placements,
+            PlacementRefresher refresher,
+            RangeDeleter deleter) {
+        plan = request.plan();
+        range = request.range();
+        migration = new MigratedRange(plan.id(), plan.namespace(), plan.uuid(), range);
+        turn = request.turn();
+        this.address = address;
+        this.jobs = jobs;
+        this.peers = peers;
+        snapshots = source.snapshots();
+        units = source.units();
+        this.atomicWrite = atomicWrite;
+        this.transactions = transactions;
+        this.refresher = refresher;
+        this.deleter = deleter;
+        criticalSection = placements.criticalSection(new Holder.Migration(migration));
+        divergentKeys = new DivergentKeyCheck(jobs, source, plan, range);
+        steps = new MoveSteps(jobs.clock());
+        feed = new MigrationFeed(jobs, source, plan, range, pull, rounds, steps);
+        recipient = new RecipientLink(
+                jobs, peers.replicaSet(request.recipients()), plan, address, pull, this::startRequest);
     }
 
     /**
-     * Takes the move to its end.
+     * Runs or resumes the migration until it has committed or aborted.
      *
-     * @throws CommandException of kind USER if it cannot begin or go on; of another kind if it must be tried again
+     * @throws CommandException of kind USER if it cannot start; of another kind if the request must be repeated
      */
     Outcome run() {
-        Optional<BsonDocument> known = stored();
-        if (known.isEmpty()) {
-            // Whoever asks may have missed the answer of a job that has ended and left nothing here.
-            MovePlan.Decision decided = decided(parts.config(new MoveDecisionRequest(plan.id()).toBson()));
-            if (decided != MovePlan.Decision.OPEN) {
-                return outcome(decided, "the migration had already finished");
+        Optional<MigrationDonorDocument> stored = MIGRATION_DONORS.find(snapshots, plan.id());
+        if (stored.isPresent()) {
+            jobs.counters().increment(ShardCount.RESUMED);
+        } else {
+            // The caller may have missed the reply of a job that has ended and deleted its document.
+            MovePlan.Decision decision = askConfig(new MoveDecisionRequest(plan.id()).toBson());
+            if (decision != MovePlan.Decision.OPEN) {
+                return outcome(decision, "the migration had already finished");
             }
         }
-        if (known.isPresent()) {
-            parts.counters().increment(ShardCount.RESUMED);
-        }
-        BsonDocument row = known.orElseGet(this::begin);
-        MigrationDonorState state = MigrationDonorState.of(row);
+        MigrationDonorState state = stored.orElseGet(this::start).state();
         if (state == MigrationDonorState.BLOCKED) {
-            unblock(MigrationDonorState.FOLLOWING);
+            // An earlier job was interrupted before it could ask for the commit.
+            var _ = criticalSection.release(CriticalSection.Exit.EXPIRED, operation());
             state = MigrationDonorState.FOLLOWING;
         }
         if (state == MigrationDonorState.FOLLOWING) {
             widenOutdatedLocks();
-            Optional<String> failure = copyUntilDrained();
+            Optional<String> failure = copyRange();
             if (failure.isPresent()) {
                 return abort(failure.get());
             }
         }
-        return finish();
+        return commit();
     }
 
-    /** A write can outlast a change of the shard key, and its locks then do not show whether it is in the range. */
-    private void widenOutdatedLocks() {
-        parts.snapshots()
-                .catalog()
-                .find(plan.uuid())
-                .ifPresent(entry -> entry.ownership()
-                        .ifPresent(owned -> parts.locks().widenOutdatedLocks(entry.ident(), owned.key())));
+    /** Stores the state document. Its T0 keeps the oplog entries that the clone may miss. */
+    private MigrationDonorDocument start() {
+        var _ = deleter.finish(plan.uuid(), range);
+        return atomicWrite.run(
+                List.of(MIGRATION_DONORS.namespace()), List.of(plan.namespace()), operation(), evaluation -> {
+                    checkCanDonate(collectionByName(evaluation.snapshot()));
+                    MigrationDonorDocument document = MigrationDonorDocument.start(
+                            migration,
+                            plan.min(),
+                            plan.max(),
+                            evaluation.snapshot().time());
+                    MIGRATION_DONORS.put(evaluation, document);
+                    return document;
+                });
     }
 
-    /** Fixes T0: from here on the oplog holds whatever pages may miss. */
-    private BsonDocument begin() {
-        parts.deleter().finish(plan.uuid(), range);
-        return parts.atomicWrite()
-                .run(
-                        List.of(MoveRows.DONATIONS),
-                        List.of(plan.namespace()),
-                        parts.operation("moveRange"),
-                        evaluation -> {
-                            check(evaluation);
-                            BsonDocument row = MoveRows.of(plan.id(), plan.namespace(), plan.uuid(), range)
-                                    .append("state", MigrationDonorState.FOLLOWING.toBson())
-                                    .append(
-                                            "t0",
-                                            new BsonInt64(evaluation.snapshot().time()));
-                            if (range.min().length + range.max().length <= MoveRows.MAX_SHOWN_BOUNDS_BYTES) {
-                                row.put(MoveRows.BOUNDS, new BsonDocument("min", plan.min()).append("max", plan.max()));
-                            }
-                            evaluation.put(MoveRows.DONATIONS, row);
-                            return row;
-                        });
+    /** Returns once the recipient has the whole range and the critical section blocks reads, or with the reason to abort. */
+    private Optional<String> copyRange() {
+        try {
+            checkDivergentKeys();
+            var _ = recipient.start();
+            steps.at(MoveSteps.Step.CLONE);
+            for (int failures = 0; ; failures++) {
+                recipient.awaitCaughtUp();
+                awaitPreparedTransactions();
+                if (enterCriticalSectionInTurn(failures)) {
+                    return Optional.empty();
+                }
+                Optional<String> reason = reasonToStopRetrying();
+                if (reason.isPresent()) {
+                    return reason;
+                }
+                jobs.counters().increment(ShardCount.STEPS_BACK);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_055,
+                        "Migration {operationId} of {namespace} left the critical section to catch up (attempt {attempts})",
+                        plan.id(),
+                        plan.namespace(),
+                        failures + 1);
+            }
+        } catch (CommandException e) {
+            // A recipient with a damaged file returns InternalError on every attempt.
+            if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERNAL_ERROR) {
+                return Optional.of(String.valueOf(e.getMessage()));
+            }
+            throw e;
+        } catch (StorageFailure e) {
+            return Optional.of(String.valueOf(e.getMessage()));
+        }
     }
 
-    private void check(AtomicWrite.Evaluation evaluation) {
-        CollectionEntry entry = here(evaluation);
-        Ownership ownership = planned(entry);
+    /** Attempts the critical section after those of other migrations, each of which is limited in time. */
+    private boolean enterCriticalSectionInTurn(int earlierFailures) {
+        turn.lock();
+        try {
+            recipient.checkRunning();
+            boolean insists = earlierFailures >= ATTEMPTS_BEFORE_ABORTING_TRANSACTIONS;
+            if (insists) {
+                transactions.abortIn(collection().ident(), range);
+            }
+            int earlierLateWrites = lateWrites;
+            if (enterCriticalSection()) {
+                return true;
+            }
+            steps.at(MoveSteps.Step.FOLLOW);
+            if (insists && lateWrites > earlierLateWrites) {
+                // Consecutive critical sections would starve the other writers until the long write ends.
+                recipient.pause(jobs.limits().blockedMillis());
+            }
+            return false;
+        } finally {
+            turn.unlock();
+        }
+    }
+
+    /** Blocks writes, transfers the last of them, and blocks reads. After a timeout, releases the range and returns false. */
+    private boolean enterCriticalSection() {
+        steps.at(MoveSteps.Step.BLOCK);
+        Clock clock = jobs.clock();
+        long began = clock.nanos();
+        try {
+            var _ = criticalSection.blockWrites(operation());
+            // That commit shows how slow the network is.
+            long millis = Math.min(
+                    MAX_CATCH_UP_MILLIS,
+                    jobs.limits().blockedMillis() + CATCH_UP_ROUND_TRIPS * (clock.nanos() - began) / 1_000_000);
+            criticalSection.drainWrites(Deadline.in(clock, millis));
+            Deadline catchUp = Deadline.in(clock, Math.min(MAX_CATCH_UP_MILLIS, millis * rounds.beginSection()));
+            DocumentSum transferred = recipient.awaitDrained(appliedTime(), catchUp);
+            criticalSection.blockReads(transferred, this::checkUnchanged, operation());
+            LOG.debug("Writes to the range were blocked for {} µs", (clock.nanos() - began) / 1000);
+            return true;
+        } catch (CommandException e) {
+            if (pull.blockedAt() < 0) {
+                lateWrites++;
+            } else if (!rounds.sectionTimedOut()) {
+                lateCatchUps++;
+            }
+            pull.unblock();
+            var _ = criticalSection.release(CriticalSection.Exit.RETRY, operation());
+            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+                return false;
+            }
+            throw e;
+        }
+    }
+
+    /** From {@code COMMITTING} on, only the config servers' recorded decision counts: an earlier request may have succeeded. */
+    private Outcome commit() {
+        steps.at(MoveSteps.Step.COMMIT);
+        MigrationDonorDocument document = document();
+        MovePlan.Decision decision = document.state() == MigrationDonorState.GIVEN
+                ? MovePlan.Decision.COMMITTED
+                : commitOnConfigServers(document.documents());
+        if (decision == MovePlan.Decision.ABORTED) {
+            return abort("the config servers recorded an abort");
+        }
+        // Ownership changes here, first on the recipient and then on this shard.
+        recipient.reportCommit();
+        var _ = refresher.refresh(plan.namespace(), operation());
+        MIGRATION_DONORS.delete(atomicWrite, plan.id(), operation());
+        steps.at(MoveSteps.Step.CLEAN);
+        if (plan.waitForDelete()) {
+            var _ = deleter.finish(plan.uuid(), range);
+        }
+        return outcome(decision, "");
+    }
+
+    private MovePlan.Decision commitOnConfigServers(DocumentSum transferred) {
+        BsonDocument counts = new BsonDocument("cloned", new BsonInt64(transferred.documents()))
+                .append("clonedBytes", new BsonInt64(transferred.bytes()));
+        BsonDocument details = new BsonDocument("counts", counts).append("movedBy", new BsonString(address));
+        try {
+            return askConfig(new CommitMoveRequest(plan.id(), details).toBson());
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.NO_SUCH_KEY) {
+                // A committed plan stays until its donor has finished, so a missing one was never committed.
+                return MovePlan.Decision.ABORTED;
+            }
+            if (e.code().kind() != ErrorCode.Kind.USER || Interruptions.includes(e)) {
+                throw e;
+            }
+            // The config servers do not retry after such an error, so throwing it would leave the range blocked.
+            return askConfig(new SettleMoveRequest(plan.id(), String.valueOf(e.getMessage())).toBson());
+        }
+    }
+
+    /** Records an abort, unless a commit came first, and releases the range. The config servers notify the recipient. */
+    private Outcome abort(String reason) {
+        if (askConfig(new SettleMoveRequest(plan.id(), reason).toBson()) == MovePlan.Decision.COMMITTED) {
+            return commit();
+        }
+        var _ = criticalSection.release(CriticalSection.Exit.ABORT, operation());
+        MIGRATION_DONORS.delete(atomicWrite, plan.id(), operation());
+        return outcome(MovePlan.Decision.ABORTED, reason);
+    }
+
+    private void checkCanDonate(CollectionEntry entry) {
+        Ownership ownership = plannedOwnership(entry);
         if (!ownership.owned().covers(range)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "the donor does not own the whole range from %s to %s", plan.min(), plan.max());
@@ -272,124 +368,75 @@ final class MigrationDonor {
         }
     }
 
-    /**
-     * What this shard owns, as long as it is what the move was planned for.
-     *
-     * @throws CommandException of kind USER if the collection was dropped, sharded anew or is about to be: the move has no sense
-     */
-    private Ownership planned(CollectionEntry entry) {
-        return entry.ownership()
-                .filter(owned -> owned.version().generation().equals(plan.generation()))
-                .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
-                        "'%s' was dropped or recreated after the migration was planned", plan.namespace()));
-    }
-
-    /** Clone and follow until the recipient has everything and writers are blocked; or why that cannot be. */
-    private Optional<String> copyUntilDrained() {
-        int attempts = 0;
-        try {
-            checkDivergentKeys();
-            var _ = startRecipient();
-            steps.at(MoveSteps.Step.CLONE);
-            while (true) {
-                awaitCaughtUp();
-                awaitDecided();
-                if (blockInTurn(attempts)) {
-                    return Optional.empty();
-                }
-                attempts++;
-                if (lateCatchUps == MAX_LATE_CATCH_UPS) {
-                    return Optional.of(String.format(
-                            Locale.ROOT,
-                            "The recipient did not catch up in %d critical sections. Check its load and the network, then retry.",
-                            lateCatchUps));
-                }
-                if (lateWrites == MAX_LATE_WRITES) {
-                    return Optional.of(String.format(
-                            Locale.ROOT,
-                            "Running writes did not finish in %d critical sections. Retry when long updates and deletes have ended.",
-                            lateWrites));
-                }
-                parts.counters().increment(ShardCount.STEPS_BACK);
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_055,
-                        "Migration {operationId} of {namespace} left the critical section to catch up (attempt {attempts})",
-                        plan.id(),
-                        plan.namespace(),
-                        attempts);
-            }
-        } catch (CommandException e) {
-            // A recipient with a damaged file returns InternalError on every attempt.
-            if (e.code().kind() == ErrorCode.Kind.USER || e.code() == ErrorCode.INTERNAL_ERROR) {
-                return Optional.of(e.getMessage());
-            }
-            throw e;
-        } catch (StorageFailure e) {
-            return Optional.of(e.getMessage());
-        }
-    }
-
-    /** Attempts the critical section after those of other migrations, each of which is limited in time. */
-    private boolean blockInTurn(int earlierAttempts) {
-        criticalSection.lock();
-        try {
-            awaitPull(() -> true, 0);
-            if (earlierAttempts >= STEPS_BACK) {
-                parts.transactions().abortIn(ident(), range);
-            }
-            int earlierLateWrites = lateWrites;
-            if (block()) {
-                return true;
-            }
-            steps.at(MoveSteps.Step.FOLLOW);
-            if (lateWrites > earlierLateWrites && earlierAttempts >= STEPS_BACK) {
-                // Consecutive critical sections would starve the other writers until the long write ends.
-                awaitPull(() -> false, parts.limits().blockedMillis());
-            }
-            return false;
-        } finally {
-            criticalSection.unlock();
+    /** A recipient that owns no range yet receives no collMod or createIndexes, so its copy would be out of date. */
+    private void checkUnchanged(Snapshot snapshot) {
+        CollectionEntry entry = collectionByName(snapshot);
+        var _ = plannedOwnership(entry);
+        if (!optionsAndIndexes(entry).equals(sentDefinition)) {
+            jobs.counters().increment(ShardCount.SHAPE_CHANGED);
+            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
+                    "The options or indexes of '%s' changed during the migration. Retry the migration.",
+                    plan.namespace());
         }
     }
 
     private void checkDivergentKeys() {
-        DivergentKeyCheck check = new DivergentKeyCheck(parts, plan, range);
         CollectionEntry entry = collection();
-        ShardKey key = planned(entry).key();
-        if (check.needsScan(entry, key)) {
-            check.scan(entry, key, () -> {
-                awaitPull(() -> true, 0);
-                parts.term().operation().checkAlive();
-                var _ = planned(collection());
+        ShardKey key = plannedOwnership(entry).key();
+        if (divergentKeys.needsScan(entry, key)) {
+            divergentKeys.scan(entry, key, () -> {
+                recipient.checkRunning();
+                jobs.term().operation().checkAlive();
+                var _ = plannedOwnership(collection());
             });
         }
     }
 
-    /** Starts the recipient unless it is running. The reply can wait behind large messages, so there is no deadline. */
-    private ReceiveReply startRecipient() {
-        long t0 = stored().orElseThrow().getInt64("t0").getValue();
-        ReceiveRequest request;
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            CollectionEntry entry = snapshot.catalog()
-                    .find(plan.uuid())
-                    .orElseThrow(
-                            () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
-            sent = shape(entry);
-            request = new ReceiveRequest(
-                    plan,
-                    self,
-                    t0,
-                    sent.getDocument("options"),
-                    sent.getArray("indexes"),
-                    planned(entry).key());
-        }
-        return ReceiveReply.parse(callRecipient(
-                request.toBson(), parts.operation(ReceiveRequest.NAME).unhurried()));
+    /** A write can outlast a change of the shard key, and its locks then do not show whether it is in the range. */
+    private void widenOutdatedLocks() {
+        snapshots.catalog().find(plan.uuid()).ifPresent(entry -> entry.ownership()
+                .ifPresent(owned -> units.primary().locks().widenOutdatedLocks(entry.ident(), owned.key())));
     }
 
-    /** What the recipient makes its part of the collection from. */
-    private static BsonDocument shape(CollectionEntry entry) {
+    /** A prepared transaction holds its documents until its coordinator decides, so a critical section could not drain it. */
+    private void awaitPreparedTransactions() {
+        LockTables locks = units.primary().locks();
+        // Waiting for later ones too would starve the migration under load.
+        Set<LockSet> prepared = locks.preparedIn(collection().ident(), range);
+        while (!Collections.disjoint(prepared, locks.preparedIn(collection().ident(), range))) {
+            recipient.pause(PREPARED_POLL_MILLIS);
+            recipient.awaitCaughtUp();
+        }
+    }
+
+    private Optional<String> reasonToStopRetrying() {
+        if (lateCatchUps == MAX_LATE_CATCH_UPS) {
+            return Optional.of("The recipient did not catch up in " + lateCatchUps
+                    + " critical sections. Check its load and the network, then retry.");
+        }
+        if (lateWrites == MAX_LATE_WRITES) {
+            return Optional.of("Running writes did not finish in " + lateWrites
+                    + " critical sections. Retry when long updates and deletes have ended.");
+        }
+        return Optional.empty();
+    }
+
+    private ReceiveRequest startRequest() {
+        long startTime = document().startTime();
+        try (Snapshot snapshot = snapshots.open()) {
+            CollectionEntry entry = snapshot.catalog().find(plan.uuid()).orElseThrow(this::collectionMissing);
+            sentDefinition = optionsAndIndexes(entry);
+            return new ReceiveRequest(
+                    plan,
+                    address,
+                    startTime,
+                    sentDefinition.getDocument("options"),
+                    sentDefinition.getArray("indexes"),
+                    plannedOwnership(entry).key());
+        }
+    }
+
+    private static BsonDocument optionsAndIndexes(CollectionEntry entry) {
         BsonArray indexes = new BsonArray();
         entry.indexes().stream()
                 .filter(index -> index.isReady() && !index.definition().isId())
@@ -397,252 +444,69 @@ final class MigrationDonor {
         return new BsonDocument("options", entry.options()).append("indexes", indexes);
     }
 
-    /** What is about to be given must still be what the plan says. */
-    private void checkPlanned(AtomicWrite.Evaluation evaluation) {
-        var ignored = planned(here(evaluation));
-    }
-
-    private CollectionEntry here(AtomicWrite.Evaluation evaluation) {
-        return evaluation
-                .snapshot()
-                .find(plan.namespace())
-                .filter(found -> found.uuid().equals(plan.uuid()))
-                .orElseThrow(
-                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
-    }
-
-    /** A recipient that does not own anything yet hears nothing of a collMod or createIndexes: the move begins anew. */
-    private void checkShape(AtomicWrite.Evaluation evaluation) {
-        boolean changed = evaluation
-                .snapshot()
-                .find(plan.namespace())
-                .filter(entry -> !shape(entry).equals(sent))
-                .isPresent();
-        if (changed) {
-            parts.counters().increment(ShardCount.SHAPE_CHANGED);
-            throw CONFLICTING_OPERATION_IN_PROGRESS.because(
-                    "The options or indexes of '%s' changed during the migration. Retry the migration.",
-                    plan.namespace());
-        }
-    }
-
-    private BsonDocument callRecipient(BsonDocument command, Operation operation) {
-        return recipient
-                .run("admin", RawDocument.of(command), Map.of(), RetryPolicy.INTERNAL, operation)
-                .toBson();
-    }
-
-    private void awaitCaughtUp() {
-        int restarts = 0;
-        while (!pull.isCaughtUp()) {
-            long heard = pull.heardNanos();
-            awaitPull(pull::isCaughtUp, parts.limits().silenceMillis());
-            if (pull.isCaughtUp()
-                    || heard != pull.heardNanos()
-                    || startRecipient().reachesDonor()) {
-                restarts = 0;
-            } else if (++restarts > MAX_SILENT_RESTARTS) {
-                throw ErrorCode.OPERATION_FAILED.because(
-                        "Shard '%s' accepted the migration but is not requesting data. Check that it can reach %s.",
-                        plan.to(), self);
-            }
-        }
-    }
-
-    /** A prepared transaction holds its documents until its coordinator decides; nobody here can end it. */
-    private void awaitDecided() {
-        LockTables locks = parts.locks();
-        // Waiting for later ones too would starve the migration under load.
-        Set<LockSet> prepared = locks.preparedIn(ident(), range);
-        while (!Collections.disjoint(prepared, locks.preparedIn(ident(), range))) {
-            awaitPull(() -> false, DECISION_LOOKS_MILLIS);
-            awaitCaughtUp();
-        }
-    }
-
-    private void awaitPull(BooleanSupplier holds, long millis) {
-        pull.await(() -> closed || holds.getAsBoolean() || pull.failure().isPresent(), parts.clock(), millis);
-        if (closed) {
-            throw INTERRUPTED_AT_SHUTDOWN.because("The donor is shutting down; the migration will resume later");
-        }
-        if (pull.failure().isPresent()) {
-            throw pull.failure().get();
-        }
-    }
-
-    /** Blocks the range's writers until the recipient has the tail; false if that took longer than the bound. */
-    private boolean block() {
-        steps.at(MoveSteps.Step.BLOCK);
-        long began = parts.clock().nanos();
-
-        try {
-            change(MigrationDonorState.BLOCKED, owned -> owned.block(range), Optional.empty());
-            // That commit shows how slow the network is.
-            long millis = Math.min(
-                    MAX_CATCH_UP_MILLIS,
-                    parts.limits().blockedMillis()
-                            + CATCH_UP_ROUND_TRIPS * (parts.clock().nanos() - began) / 1_000_000);
-            parts.locks()
-                    .drain(
-                            ident(),
-                            range,
-                            Operation.ofProcess("moveRange", "admin", Deadline.in(parts.clock(), millis)));
-            Deadline bound = Deadline.in(parts.clock(), Math.min(MAX_CATCH_UP_MILLIS, millis * rounds.beginSection()));
-            Operation draining = Operation.ofProcess("moveRange", "admin", bound);
-            pull.blockAt(time());
-            while (pull.drained().isEmpty()) {
-                draining.checkAlive();
-                awaitPull(() -> pull.drained().isPresent(), Math.max(1, bound.nanosLeft() / 1_000_000));
-            }
-            change(MigrationDonorState.COMMITTING, owned -> owned.commit(range), pull.drained());
-            LOG.debug(
-                    "writers of the range were blocked for {} µs",
-                    (parts.clock().nanos() - began) / 1000);
-            return true;
-        } catch (CommandException e) {
-            if (pull.blockedAt() < 0) {
-                lateWrites++;
-            } else if (!rounds.sectionTimedOut()) {
-                lateCatchUps++;
-            }
-            pull.unblock();
-            unblock(MigrationDonorState.FOLLOWING);
-            if (e.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
-                return false;
-            }
-            throw e;
-        }
-    }
-
-    private int ident() {
-        return collection().ident();
+    /** Throws ConflictingOperationInProgress if the collection has left the generation of the plan. */
+    private Ownership plannedOwnership(CollectionEntry entry) {
+        return entry.ownership()
+                .filter(owned -> owned.version().generation().equals(plan.generation()))
+                .orElseThrow(() -> CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "'%s' was dropped or recreated after the migration was planned", plan.namespace()));
     }
 
     private CollectionEntry collection() {
-        return parts.snapshots()
-                .catalog()
-                .find(plan.uuid())
-                .orElseThrow(
-                        () -> NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace()));
+        return snapshots.catalog().find(plan.uuid()).orElseThrow(this::collectionMissing);
     }
 
-    private long time() {
-        try (Snapshot snapshot = parts.snapshots().open()) {
+    private CollectionEntry collectionByName(Snapshot snapshot) {
+        return snapshot.find(plan.namespace())
+                .filter(found -> found.uuid().equals(plan.uuid()))
+                .orElseThrow(this::collectionMissing);
+    }
+
+    private CommandException collectionMissing() {
+        return NAMESPACE_NOT_FOUND.because("'%s' no longer exists on this shard", plan.namespace());
+    }
+
+    private MigrationDonorDocument document() {
+        return MIGRATION_DONORS.find(snapshots, plan.id()).orElseThrow();
+    }
+
+    private long appliedTime() {
+        try (Snapshot snapshot = snapshots.open()) {
             return snapshot.time();
         }
     }
 
-    private void unblock(MigrationDonorState state) {
-        change(state, owned -> owned.release(range), Optional.empty());
+    private MovePlan.Decision askConfig(BsonDocument request) {
+        return DecisionReply.parse(peers.callConfig(request)).decision();
     }
 
-    /**
-     * Stores a new state together with what it means for the range: also where the collection was renamed meanwhile, or its writers
-     * would wait for ever.
-     */
-    private void change(MigrationDonorState state, UnaryOperator<Ownership> ownership, Optional<DocumentSum> drained) {
-        boolean done = false;
-        while (!done) {
-            Namespace name = parts.snapshots()
-                    .catalog()
-                    .find(plan.uuid())
-                    .map(CollectionEntry::namespace)
-                    .orElse(plan.namespace());
-            done = parts.atomicWrite()
-                    .run(
-                            List.of(MoveRows.DONATIONS),
-                            List.of(name),
-                            parts.operation("moveRange"),
-                            evaluation -> change(evaluation, name, state, ownership, drained));
-        }
-    }
-
-    /** False if the collection has another name by now: nothing is changed then. */
-    private boolean change(
-            AtomicWrite.Evaluation evaluation,
-            Namespace name,
-            MigrationDonorState state,
-            UnaryOperator<Ownership> ownership,
-            Optional<DocumentSum> drained) {
-        if (drained.isPresent()) {
-            checkPlanned(evaluation);
-            checkShape(evaluation);
-        }
-        Optional<CollectionEntry> entry = evaluation.snapshot().catalog().find(plan.uuid());
-        if (entry.filter(found -> !found.namespace().equals(name)).isPresent()) {
-            return false;
-        }
-        entry.flatMap(CollectionEntry::ownership)
-                .ifPresent(owned -> evaluation.setOwnership(name, Optional.of(ownership.apply(owned))));
-        BsonDocument row = state.applyTo(
-                StoredRows.get(evaluation.snapshot(), MoveRows.DONATIONS, id()).orElseThrow());
-        evaluation.put(MoveRows.DONATIONS, drained.map(all -> all.putInto(row)).orElse(row));
-        return true;
-    }
-
-    /** From COMMITTING on only the config servers' recorded decision counts: they may have said yes already. */
-    private Outcome finish() {
-        steps.at(MoveSteps.Step.COMMIT);
-        BsonDocument row = stored().orElseThrow();
-        MovePlan.Decision decision =
-                MigrationDonorState.of(row) == MigrationDonorState.GIVEN ? MovePlan.Decision.COMMITTED : decide(row);
-        if (decision == MovePlan.Decision.ABORTED) {
-            return abort("the config servers recorded an abort");
-        }
-        var _ = callRecipient(new ReceivedRequest(plan).toBson(), parts.operation(ReceivedRequest.NAME));
-        parts.refresher().refresh(plan.namespace(), parts.operation("moveRange"));
-        forget();
-        steps.at(MoveSteps.Step.CLEAN);
-        if (plan.waitForDelete()) {
-            parts.deleter().finish(plan.uuid(), range);
-        }
-        return outcome(decision, "");
+    private Operation operation() {
+        return jobs.operation("moveRange");
     }
 
     private Outcome outcome(MovePlan.Decision decision, String reason) {
         return new Outcome(decision, reason, steps.toBson());
     }
 
-    private MovePlan.Decision decide(BsonDocument row) {
-        BsonDocument details = new BsonDocument(
-                        "counts",
-                        new BsonDocument("cloned", row.get("documents")).append("clonedBytes", row.get("bytes")))
-                .append("movedBy", new BsonString(self));
-        try {
-            BsonDocument reply = parts.config(new CommitMoveRequest(plan.id(), details).toBson());
-            return decided(reply);
-        } catch (CommandException e) {
-            if (e.code() == ErrorCode.NO_SUCH_KEY) {
-                // A committed plan stays until its donor has finished: one that is not there was never committed.
-                return MovePlan.Decision.ABORTED;
-            }
-            if (e.code().kind() != ErrorCode.Kind.USER || Interruptions.includes(e)) {
-                throw e;
-            }
-            // The config servers do not retry after such an error, so throwing it would leave the range blocked.
-            return decided(parts.config(new SettleMoveRequest(plan.id(), e.getMessage()).toBson()));
-        }
+    MovePlan plan() {
+        return plan;
     }
 
-    private static MovePlan.Decision decided(BsonDocument reply) {
-        return DecisionReply.parse(reply).decision();
+    MoveSteps steps() {
+        return steps;
     }
 
-    /** Writers go on; the recipient is told to clean up by the config servers. */
-    private Outcome abort(String reason) {
-        BsonDocument reply = parts.config(new SettleMoveRequest(plan.id(), reason).toBson());
-        if (decided(reply) == MovePlan.Decision.COMMITTED) {
-            return finish();
-        }
-        unblock(MigrationDonorState.ABORTED);
-        forget();
-        return outcome(MovePlan.Decision.ABORTED, reason);
+    MigrationFeed feed() {
+        return feed;
     }
 
-    private void forget() {
-        parts.atomicWrite().run(List.of(MoveRows.DONATIONS), List.of(), parts.operation("moveRange"), evaluation -> {
-            boolean ignored = evaluation.delete(MoveRows.DONATIONS, id());
-            return null;
-        });
+    /** Ends the job with the recipient's error at its next wait. */
+    void recipientFailed(CommandException error) {
+        pull.failed(error);
+    }
+
+    /** Ends the job at its next wait. The next one resumes from the stored state. */
+    void close() {
+        recipient.close();
     }
 }

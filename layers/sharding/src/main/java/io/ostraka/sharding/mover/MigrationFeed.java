@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -20,6 +21,8 @@ import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
+import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
@@ -32,26 +35,45 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Serves a migration's recipient: batches of documents, each from a new snapshot, and the oplog since the migration
  * started.
  */
+@NullMarked
 final class MigrationFeed extends CopyFeed {
 
-    private final MoverParts parts;
-    private final MigrationDonor donation;
+    private final CopyJobs jobs;
+private final Snapshots snapshots;
+private final MovePlan plan;
+private final KeyRange range;
+private final Pull pull;
+private final CatchUpRounds rounds;
+private final MoveSteps steps;
+private final DivergentKeyCheck divergentKeys;
+private final CloneBatchSize batchSize = new CloneBatchSize();
+private final CloneLimit cloneLimit = new CloneLimit();
+private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
+private final CatchUpLag lag = new CatchUpLag();
 
-    MigrationFeed(MoverParts parts, MigrationDonor donation) {
-        super(parts, donation.plan().namespace(), donation.plan().uuid(), false);
-        this.parts = parts;
-        this.donation = donation;
-    }
+/** Creates a feed that reports the recipient's progress to {@code pull}, {@code rounds} and {@code steps}. */
+MigrationFeed(CopyJobs jobs, CopySource source, MovePlan plan, KeyRange range, Pull pull, CatchUpRounds rounds, MoveSteps steps) {
+super(jobs, source, plan.namespace(), plan.uuid(), false);
+this.jobs = jobs;
+snapshots = source.snapshots();
+this.plan = plan;
+this.range = range;
+this.pull = pull;
+this.rounds = rounds;
+this.steps = steps;
+divergentKeys = new DivergentKeyCheck(jobs, source, plan, range);
+}
 
-    CloneBatch documents(Optional<BsonBinary> after) {
-        donation.pull().heard(parts.clock().nanos());
-        CloneBatch batch = cloneBatch(after, donation.batchSize());
-        donation.steps().gave(batch.documents().size(), batch.bytes());
+CloneBatch documents(Optional<BsonBinary> after) {
+        pull.heard(jobs.clock().nanos());
+        CloneBatch batch = cloneBatch(after, batchSize);
+        steps.gave(batch.documents().size(), batch.bytes());
         return batch;
     }
 
@@ -60,7 +82,7 @@ final class MigrationFeed extends CopyFeed {
     protected boolean scan(Snapshot snapshot, CollectionEntry entry, Optional<byte[]> after, Collector batch) {
         ShardKey key = key(entry);
         checkScannable(entry, key);
-        Predicate<RecordId> included = donation.cloneLimit().included(snapshot, entry);
+        Predicate<RecordId> included = cloneLimit.included(snapshot, entry);
         if (entry.capped().isPresent()) {
             return scanCapped(snapshot, entry, after, included, batch);
         }
@@ -68,13 +90,13 @@ final class MigrationFeed extends CopyFeed {
                 .byShardKey(key)
                 .orElseThrow(
                         () -> INVALID_OPTIONS.because("'%s' has no shard key index on this shard", entry.namespace()))
-                .fillBatch(donation.range(), after, included, batch, parts.clock());
+                .fillBatch(range, after, included, batch, jobs.clock());
     }
 
     /** Earlier releases could shard a moved collection in which the scan finds the wrong documents for a range. */
     private void checkScannable(CollectionEntry entry, ShardKey key) {
-        BsonDocument min = donation.plan().min();
-        BsonDocument max = donation.plan().max();
+        BsonDocument min = plan.min();
+        BsonDocument max = plan.max();
         if (entry.capped().isPresent()
                 && !(min.equals(key.bounds().min()) && max.equals(key.bounds().max()))) {
             throw INVALID_OPTIONS.because(
@@ -116,40 +138,50 @@ final class MigrationFeed extends CopyFeed {
     }
 
     CatchUpBatch changes(MoveRowsRequest request, Operation operation) {
-        Pull pull = donation.pull();
-        pull.heard(parts.clock().nanos());
-        donation.steps().cloned();
+        
+        pull.heard(jobs.clock().nanos());
+        steps.cloned();
         long blockedAt = pull.blockedAt();
         if (request.drained() && blockedAt >= 0 && request.after() >= blockedAt) {
             pull.drained(request.documents());
         }
-        Deadline poll = operation.deadline().atMost(parts.limits().pollMillis());
+        Deadline poll = operation.deadline().atMost(jobs.limits().pollMillis());
         return awaitChanges(
                 request.after(),
                 request.skip(),
-                donation.catchUpSize(),
+                catchUpSize,
                 poll,
                 batch -> {
-                    donation.recordCatchUp(batch);
+                    recordCatchUp(batch);
                     return !request.drained() && batch.reachesCriticalSection();
                 },
                 operation);
     }
 
-    @Override
-    public SessionBatch sessions(Optional<RecordId> after) {
-        donation.pull().heard(parts.clock().nanos());
+    private void recordCatchUp(CatchUpBatch batch) {
+long oplogEnd = snapshots.time();
+lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
+if (lag.isDiverging()) {
+pull.failed(ErrorCode.OPERATION_FAILED.because("The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.", plan.to()));
+}
+int changes = batch.changes().size() / catchUpSize.factor();
+pull.caughtUp(rounds.afterBatch(batch.upTo(), batch.more(), changes, oplogEnd, jobs.clock().nanos()));
+}
+
+@Override
+public SessionBatch sessions(Optional<RecordId> after) {
+        pull.heard(jobs.clock().nanos());
         return super.sessions(after);
     }
 
     @Override
     protected long blockedAt() {
-        return donation.pull().blockedAt();
+        return pull.blockedAt();
     }
 
     @Override
     protected CompletableFuture<Void> nextChange() {
-        return donation.pull().nextChange();
+        return pull.nextChange();
     }
 
     @Override
@@ -157,7 +189,7 @@ final class MigrationFeed extends CopyFeed {
         ShardKey key = key(collection);
         OplogRow.Header header = row.header();
 
-        KeyRange range = donation.range();
+        
 
         boolean isNew = header.kind() == OplogRow.Kind.INSERT;
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
@@ -174,7 +206,7 @@ final class MigrationFeed extends CopyFeed {
         }
         Optional<RawDocument> written = row.after();
         written.ifPresent(
-                document -> new DivergentKeyCheck(parts, donation.plan(), range).check(collection, key, document));
+                document -> divergentKeys.check(collection, key, document));
         Optional<byte[]> is = written.map(key::keyOfStored);
         boolean isIn = is.map(range::contains).orElse(false);
         // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.
@@ -199,7 +231,7 @@ final class MigrationFeed extends CopyFeed {
     private List<RawDocument> inRange(Snapshot snapshot, CollectionEntry entry, RawCursor id, ShardKey key) {
         return Lookup.all(snapshot, entry, entry.collation().key(id)).stream()
                 .map(StoredRecord::document)
-                .filter(document -> donation.range().contains(key.keyOfStored(document)))
+                .filter(document -> range.contains(key.keyOfStored(document)))
                 .toList();
     }
 }

@@ -53,10 +53,10 @@ public final class OplogBatch {
             int skip,
             int maxBytes,
             SessionFeed sessions,
-            MoverParts parts,
+            MoveLimits limits, int format,
             BiConsumer<OplogBatch, OplogRow> translator) {
-        MoveLimits limits = parts.limits();
-        boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(parts.units().format());
+        
+        boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(format);
         try (OplogReader reader = new OplogReader(snapshot, after + 1, skip)) {
             OplogBatch batch = new OplogBatch(sessions.new OfRows(snapshot));
             int scanned = 0;

@@ -28,15 +28,15 @@ public final class SessionFeed {
     /** Records in one answer. */
     private static final int SESSIONS_MAX = 1_000;
 
-    private final MoverParts parts;
+    private final CopySource source; private final MoveLimits limits;
     private final UUID collection;
 
     private final boolean toSelf;
 
     /** A shard that copies to itself has the results already, and only adds the copy to each record's collections. */
-    public SessionFeed(MoverParts parts, UUID collection, boolean toSelf) {
+    public SessionFeed(CopySource source, MoveLimits limits, UUID collection, boolean toSelf) {
         this.toSelf = toSelf;
-        this.parts = parts;
+        this.source = source; this.limits = limits;
         this.collection = collection;
     }
 
@@ -46,13 +46,13 @@ public final class SessionFeed {
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
         boolean on = false;
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        try (Snapshot snapshot = source.snapshots().open()) {
             Optional<CollectionEntry> transactions = snapshot.find(ReservedCollections.TRANSACTIONS);
             if (transactions.isPresent()) {
                 RecordSpan rest = RecordSpan.all(transactions.get()).after(after.orElse(RecordId.START));
                 try (RecordCursor rows = snapshot.stored(transactions.get()).scan(rest)) {
                     on = rows.next();
-                    while (on && bytes < parts.limits().pageBytes() && records.size() < SESSIONS_MAX) {
+                    while (on && bytes < limits.pageBytes() && records.size() < SESSIONS_MAX) {
                         last = Optional.of(rows.id());
                         SessionRecord record = SessionRecord.of(rows.document());
                         if (record.collections().contains(collection)) {
@@ -73,7 +73,7 @@ public final class SessionFeed {
             return record.withoutResults().toRaw();
         }
         if (record.parts() == 0
-                || DataFormat.SPLIT_SESSION_RECORDS.isAllowedIn(parts.units().format())) {
+                || DataFormat.SPLIT_SESSION_RECORDS.isAllowedIn(source.units().format())) {
             return record.toRaw();
         }
         List<Run> overflow = new ArrayList<>();
@@ -84,13 +84,13 @@ public final class SessionFeed {
     }
 
     /** Returns one batch of overflow results. A session that has moved on returns its later txnNumber instead. */
-    static SessionBatch overflow(MoverParts parts, SessionPartsRequest request) {
+    static SessionBatch overflow(CopySource source, MoveLimits limits, SessionPartsRequest request) {
         List<RawDocument> records = new ArrayList<>();
-        long bytesLeft = parts.limits().pageBytes();
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        long bytesLeft = limits.pageBytes();
+        try (Snapshot snapshot = source.snapshots().open()) {
             for (SessionPartsRequest.Range range : request.ranges()) {
                 // After this transient error the recipient fetches the records again.
-                SessionRecord record = parts.sessions()
+                SessionRecord record = source.sessions()
                         .find(snapshot, range.lsid())
                         .filter(found -> found.number() > range.number()
                                 || (found.number() == range.number() && found.parts() >= range.to()))
@@ -135,7 +135,7 @@ public final class SessionFeed {
             if (sessions.containsKey(lsid) && !withoutResults.remove(lsid, statement.txnNumber())) {
                 return;
             }
-            parts.sessions().find(snapshot, lsid).ifPresent(record -> {
+            source.sessions().find(snapshot, lsid).ifPresent(record -> {
                 boolean later = record.number() > statement.txnNumber();
                 if (later) {
                     withoutResults.put(lsid, record.number());

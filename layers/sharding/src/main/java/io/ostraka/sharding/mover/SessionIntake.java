@@ -1,6 +1,7 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.SessionPartsRequest;
@@ -27,14 +28,14 @@ final class SessionIntake {
     /** The number of a txnNumber's parts that have been merged. */
     private record Progress(long number, int parts) {}
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final SessionWriter sessions;
     private final Optional<UUID> newUuid;
     private final Function<BsonDocument, RawDocument> donor;
     private final SequencedMap<RawDocument, Progress> merged = new LinkedHashMap<>();
 
     /** {@code newUuid} is added to the collections that each session has written. */
-    SessionIntake(MoverParts parts, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
-        this.parts = parts;
+    SessionIntake(CopyJobs jobs, SessionWriter sessions, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
+        this.jobs = jobs; this.sessions = sessions;
         this.newUuid = newUuid;
         this.donor = donor;
     }
@@ -47,7 +48,7 @@ final class SessionIntake {
             for (List<Range> missing = missingParts(records); !missing.isEmpty(); missing = missingParts(records)) {
                 fetch(missing);
             }
-            parts.sessions().merge(records, parts.batchWrite());
+            sessions.merge(records, jobs.batchWrite());
         }
     }
 
@@ -66,7 +67,7 @@ final class SessionIntake {
     private void fetch(List<Range> ranges) {
         List<SessionRecord> fetched = parse(SessionBatch.parse(donor.apply(new SessionPartsRequest(ranges).toBson()))
                 .sessions());
-        parts.sessions().merge(fetched, parts.batchWrite());
+        sessions.merge(fetched, jobs.batchWrite());
         for (int i = 0; i < fetched.size(); i++) {
             merged.putLast(
                     ranges.get(i).lsid(),

@@ -9,8 +9,9 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
 import io.ostraka.sharding.protocol.VerificationRequests;
 import io.ostraka.sharding.protocol.VerificationRequests.Digest;
 import io.ostraka.sharding.protocol.VerificationRequests.DigestRequest;
@@ -43,7 +44,7 @@ final class CopyVerifier implements AutoCloseable {
 
     private static final int MAX_ID_CHARS = 200;
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final Snapshots snapshots; private final RangeDeleter deleter;
     private final ReshardPlan plan;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CopySnapshot scanning;
@@ -52,8 +53,8 @@ final class CopyVerifier implements AutoCloseable {
     private boolean done;
     private volatile boolean closed;
 
-    CopyVerifier(MoverParts parts, ReshardPlan plan) {
-        this.parts = parts;
+    CopyVerifier(CopyJobs jobs, Snapshots snapshots, RangeDeleter deleter, ReshardPlan plan) {
+        this.jobs = jobs; this.snapshots = snapshots; this.deleter = deleter;
         this.plan = plan;
     }
 
@@ -72,10 +73,10 @@ final class CopyVerifier implements AutoCloseable {
 
     /** A revert would own the orphaned documents of a retained layout. Returns whether no deletion is left to wait for. */
     private boolean deleteOrphans() {
-        if (parts.deleter().finish(plan.namespace()) > 0) {
+        if (deleter.finish(plan.namespace()) > 0) {
             return false;
         }
-        try (Snapshot view = parts.snapshots().open()) {
+        try (Snapshot view = snapshots.open()) {
             // Without a shard key index, only the scan can tell whether there are orphans.
             return view.catalog().find(plan.uuid()).map(view::hasNoOrphans).orElse(true)
                     || RangeDeleter.trackedRanges(view, plan.uuid()).findAny().isEmpty();
@@ -84,13 +85,13 @@ final class CopyVerifier implements AutoCloseable {
 
     private void scan(Operation operation) {
         if (scanning == null) {
-            scanning = new CopySnapshot(parts.snapshots().open(), plan);
+            scanning = new CopySnapshot(snapshots.open(), plan);
             correction = scanning.recordedDifference().negated();
         }
         CopySnapshot snapshot = scanning;
         boolean resumable = false;
         try {
-            advance(snapshot, Deadline.in(parts.clock(), REQUEST_MILLIS), operation, (document, ofCopy) -> {
+            advance(snapshot, Deadline.in(jobs.clock(), REQUEST_MILLIS), operation, (document, ofCopy) -> {
                 DocumentSum sum = DocumentSum.of(document);
                 correction = ofCopy ? correction.minus(sum) : correction.plus(sum);
             });
@@ -108,7 +109,7 @@ final class CopyVerifier implements AutoCloseable {
     BsonDocument pin() {
         return locked(() -> {
             Optional.ofNullable(pinned).ifPresent(CopySnapshot::close);
-            pinned = new CopySnapshot(parts.snapshots().open(), plan);
+            pinned = new CopySnapshot(snapshots.open(), plan);
             return new BsonDocument();
         });
     }
@@ -118,7 +119,7 @@ final class CopyVerifier implements AutoCloseable {
             CopySnapshot snapshot = Optional.ofNullable(pinned).orElseThrow(CopyVerifier::snapshotLost);
             Map<Long, Digest> digests = new TreeMap<>();
             snapshot.rewind();
-            advance(snapshot, Deadline.never(parts.clock()), operation, (document, ofCopy) -> {
+            advance(snapshot, Deadline.never(jobs.clock()), operation, (document, ofCopy) -> {
                 RawDocument id =
                         new RawBuilder(64).value("_id", document.find("_id")).build();
                 long hash = DocumentSum.of(id).hashes();
@@ -157,9 +158,9 @@ final class CopyVerifier implements AutoCloseable {
         while (!snapshot.isScanned() && !until.hasPassed()) {
             checkOpen();
             operation.checkAlive();
-            long began = parts.clock().nanos();
+            long began = jobs.clock().nanos();
             snapshot.step(visitor);
-            parts.background().pace(began, operation);
+            jobs.background().pace(began, operation);
         }
     }
 
@@ -174,7 +175,7 @@ final class CopyVerifier implements AutoCloseable {
     }
 
     private void checkOpen() {
-        parts.term().operation().checkAlive();
+        jobs.term().operation().checkAlive();
         if (closed) {
             throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(
                     "The verification of '%s' was stopped", plan.namespace());

@@ -25,7 +25,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Samples a shard's documents to plan a resharding operation. A small collection is read completely. */
 @NullMarked
-final class KeySample {
+public final class KeySample {
 
     private static final int ESTIMATE_SAMPLES = 2_000;
     /** An index entry holds the index and record IDs besides its key. */
@@ -36,7 +36,7 @@ final class KeySample {
     private final Ids random;
     private final Supplier<Volume> disk;
 
-    KeySample(Snapshots snapshots, Indexer indexer, Ids random, Supplier<Volume> disk) {
+    public KeySample(Snapshots snapshots, Indexer indexer, Ids random, Supplier<Volume> disk) {
         this.snapshots = snapshots;
         this.indexer = indexer;
         this.random = random;

@@ -15,7 +15,8 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.CopyEstimate;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopyTarget;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.remote.ShardClients;
 import io.ostraka.storage.StorageFailure;
@@ -45,7 +46,7 @@ final class RecipientOperation implements ReshardStream.Owner {
 
     private static final int SUSPECT_OVERHEAD_BYTES = 80;
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyTarget target;
     private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
     private final Task scanner;
@@ -60,13 +61,13 @@ final class RecipientOperation implements ReshardStream.Owner {
     private volatile @Nullable CommandException failure;
     private volatile boolean stopped;
 
-    RecipientOperation(MoverParts parts, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
-        this.parts = parts;
+    RecipientOperation(CopyJobs jobs, CopyTarget target, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
+        this.jobs = jobs; this.target = target;
         this.request = request;
-        began = parts.clock().nanos();
-        scanner = parts.term().task("reshard " + request.plan().id() + " duplicates");
+        began = jobs.clock().nanos();
+        scanner = jobs.term().task("reshard " + request.plan().id() + " duplicates");
         for (int donor = 0; donor < request.donors().size(); donor++) {
-            streams.add(new ReshardStream(parts, peers, request, donor, self, this));
+            streams.add(new ReshardStream(jobs, target, peers, request, donor, self, this));
         }
     }
 
@@ -85,7 +86,7 @@ final class RecipientOperation implements ReshardStream.Owner {
         long remaining = CopyEstimate.secondsLeft(
                 bytes,
                 cloned ? 0 : Math.max(0, request.bytes() - bytes),
-                (parts.clock().nanos() - began) / 1e9);
+                (jobs.clock().nanos() - began) / 1e9);
         BsonDocument progress = new BsonDocument("recipientState", new BsonString(cloned ? "applying" : "cloning"))
                 .append("remainingOperationTimeEstimatedSecs", new BsonInt64(remaining))
                 .append("approxDocumentsToCopy", new BsonInt64(request.documents()))
@@ -109,7 +110,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     /** Cloning does not check for duplicates, while applying oplog entries does. */
     private void scanWhenCloned(Operation waiting) {
         var _ = waiting.await(signal, () -> streams.stream().allMatch(ReshardStream::isCloned), waiting.deadline());
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        try (Snapshot snapshot = target.snapshots().open()) {
             CollectionEntry copy = snapshot.catalog().get(request.plan().hidden());
             byte[] previous = new byte[0];
             try (RecordCursor entries = snapshot.stored(copy).scanIndex(copy.idIndex())) {

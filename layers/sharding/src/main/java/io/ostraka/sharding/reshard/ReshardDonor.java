@@ -3,7 +3,7 @@ package io.ostraka.sharding.reshard;
 import static io.ostraka.core.error.ErrorCode.BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
-import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_DONORS;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -12,132 +12,112 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.KeyRange;
-import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopySource;
+import io.ostraka.sharding.placement.CriticalSection;
+import io.ostraka.sharding.placement.Holder;
+import io.ostraka.sharding.placement.Leftover;
+import io.ostraka.sharding.placement.LocalPlacements;
 import io.ostraka.sharding.protocol.ReshardingReplies.BlockReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
-import io.ostraka.sharding.shard.Departures;
-import io.ostraka.sharding.shard.MoveRows;
-import io.ostraka.sharding.shard.ReshardRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.shard.SupportingIndex;
+import io.ostraka.sharding.state.ReshardDonorDocument;
 import io.ostraka.sharding.state.ReshardDonorState;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** A shard's role as a resharding donor: fixes T0 and runs the critical section. The coordinator requests each step, idempotently. */
-final class ReshardDonor {
+@NullMarked
+public final class ReshardDonor {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopySource source; private final AtomicWrite atomicWrite; private final LocalPlacements placements; private final PlacementRefresher refresher;
     private final Map<UUID, DonorOperation> known = new ConcurrentHashMap<>();
 
-    ReshardDonor(MoverParts parts) {
-        this.parts = parts;
+    public ReshardDonor(CopyJobs jobs, CopySource source, AtomicWrite atomicWrite, LocalPlacements placements, PlacementRefresher refresher) {
+        this.jobs = jobs; this.source = source; this.atomicWrite = atomicWrite; this.placements = placements; this.refresher = refresher;
     }
 
     /** Ends the critical sections of an earlier primary. Their coordinators retry. */
     void start() {
-        for (BsonDocument row : rows()) {
-            if (ReshardDonorState.of(row) == ReshardDonorState.BLOCKED) {
-                unblockQuietly(ReshardRows.plan(row).id(), ReshardRows.attempt(row));
-            }
-        }
-    }
+        for (ReshardDonorDocument donor : RESHARD_DONORS.all(source.snapshots())) {
+if (donor.state() == ReshardDonorState.BLOCKED) {
+expire(donor.id(), donor.attempt());
+}
+}
+}
 
-    private List<BsonDocument> rows() {
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            return StoredRows.all(snapshot, ReshardRows.DONORS);
-        }
-    }
+/** For {@code $currentOp}. */
+List<BsonDocument> shown() {
+return RESHARD_DONORS.all(source.snapshots()).stream().map(donor -> {
+String state = donor.state() == ReshardDonorState.FOLLOWING ? "donating-initial-data" : "blocking-writes";
+BsonDocument shown = donor.plan().shown("ReshardingDonorService", jobs.clock().wallMillis()).append("donorState", new BsonString(state));
+shown.putAll(jobs.counters().waits(donor.namespace()));
+return shown;
+}).toList();
+}
 
-    /** For {@code $currentOp}. */
-    List<BsonDocument> shown() {
-        return rows().stream()
-                .map(row -> {
-                    BsonDocument shown = ReshardRows.plan(row)
-                            .shown("ReshardingDonorService", parts.clock().wallMillis())
-                            .append(
-                                    "donorState",
-                                    new BsonString(
-                                            ReshardDonorState.of(row) == ReshardDonorState.FOLLOWING
-                                                    ? "donating-initial-data"
-                                                    : "blocking-writes"));
-                    shown.putAll(parts.counters().waits(MoveRows.namespace(row)));
-                    return shown;
-                })
-                .toList();
-    }
+/** Returns an operation's state, or throws a transient error if this shard is not its donor. */
+private DonorOperation donated(UUID id) {
+return known.computeIfAbsent(id, _ -> {
+ReshardPlan plan = RESHARD_DONORS.find(source.snapshots(), id).orElseThrow(() -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)).plan();
+jobs.counters().reshards(plan.namespace());
+return new DonorOperation(plan, /* trial= */ false, jobs.clock());
+});
+}
 
-    private static Optional<BsonDocument> row(Snapshot snapshot, UUID id) {
-        return StoredRows.get(snapshot, ReshardRows.DONORS, new BsonBinary(id));
-    }
+/** Returns the feed from which a recipient copies. */
+ReshardFeed feed(UUID id, ShardId recipient, ShardId self) {
+return new ReshardFeed(jobs, source, donated(id), recipient, self);
+}
 
-    /** Returns an operation's state, or throws a transient error if this shard is not its donor. */
-    DonorOperation donated(UUID id) {
-        return known.computeIfAbsent(id, _ -> {
-            try (Snapshot snapshot = parts.snapshots().open()) {
-                ReshardPlan plan = ReshardRows.plan(row(snapshot, id)
-                        .orElseThrow(() ->
-                                HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)));
-                parts.counters().reshards(plan.namespace());
-                return new DonorOperation(plan, /* trial= */ false, parts.clock());
-            }
-        });
-    }
+/** Returns a feed for one batch of a dry run, which stores nothing on the donor. */
+ReshardFeed trialFeed(ReshardPlan plan, ShardId recipient, ShardId self) {
+return new ReshardFeed(jobs, source, new DonorOperation(plan, /* trial= */ true, jobs.clock()), recipient, self);
+}
 
-    private static KeyRange all(ShardKey key) {
-        return new KeyRange(key.lowest(), key.highest());
-    }
-
-    /** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
+/** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
     Optional<DonateReply> donate(ReshardPlan plan, ShardId self, Operation operation) {
         if (plan.reversal().isPresent()
-                && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(parts.units().format())) {
+                && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(source.units().format())) {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
                     "Shard '%s' does not support reversible resharding yet. Finish the upgrade with setFeatureCompatibilityVersion.",
                     self);
         }
-        var _ = parts.refresher().refresh(plan.namespace(), operation);
-        return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
+        var _ = refresher.refresh(plan.namespace(), operation);
+        return atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), operation, evaluation -> {
             Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.snapshot());
-            if (reply.isPresent() && row(evaluation.snapshot(), plan.id()).isEmpty()) {
-                evaluation.put(
-                        ReshardRows.DONORS,
-                        ReshardRows.donor(plan, reply.get().donor().t0()));
-            }
-            return reply;
+            if (reply.isPresent() && RESHARD_DONORS.find(evaluation.snapshot(), plan.id()).isEmpty()) {
+RESHARD_DONORS.put(evaluation, ReshardDonorDocument.start(plan, reply.get().donor().t0()));
+}
+return reply;
         });
     }
 
     /** Describes this shard's part of the collection, if it owns chunks. With {@code convertsIndexes}, any unique index is accepted. */
     static Optional<DonateReply> describe(ReshardPlan plan, boolean convertsIndexes, ShardId self, Snapshot snapshot) {
-        long start = row(snapshot, plan.id())
-                .map(state -> state.getInt64("t0").getValue())
+        long start = RESHARD_DONORS.find(snapshot, plan.id()).map(ReshardDonorDocument::startTime)
                 .orElse(snapshot.time());
         return snapshot.find(plan.namespace())
                 .filter(found -> found.uuid().equals(plan.uuid())
@@ -155,30 +135,24 @@ final class ReshardDonor {
 
     /** Lets the oplog be truncated up to the position that all recipients have stored. */
     void acknowledge(UUID id, ShardId recipient, long stored) {
-        donated(id)
-                .acknowledge(recipient, stored)
-                .ifPresent(earliest -> parts.atomicWrite()
-                        .run(
-                                List.of(ReshardRows.DONORS),
-                                List.of(),
-                                parts.operation("reshardCollection"),
-                                evaluation -> {
-                                    row(evaluation.snapshot(), id)
-                                            .filter(state ->
-                                                    state.getInt64("t0").getValue() < earliest)
-                                            .ifPresent(state -> evaluation.put(
-                                                    ReshardRows.DONORS, state.append("t0", new BsonInt64(earliest))));
-                                    return null;
-                                }));
-    }
+        OptionalLong earliest = donated(id).acknowledge(recipient, stored);
+if (earliest.isEmpty()) {
+return;
+}
+var _ = atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), jobs.operation("reshardCollection"), evaluation -> {
+RESHARD_DONORS.find(evaluation.snapshot(), id).filter(donor -> donor.startTime() < earliest.getAsLong())
+.ifPresent(donor -> RESHARD_DONORS.put(evaluation, donor.withStartTime(earliest.getAsLong())));
+return true;
+});
+}
 
-    /** Returns the collection's indexes, and one for the new key. */
+/** Returns the collection's indexes, and one for the new key. */
     private static BsonArray indexesOfCopy(ReshardPlan plan, boolean convertsIndexes, CollectionEntry entry) {
         if (entry.indexes().stream().anyMatch(index -> !index.isReady())) {
             throw BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
                     "Cannot reshard '%s' during an index build. Retry when the build finishes.", plan.namespace());
         }
-        // One shard alone keeps any index unique, and has no use for the order of keys.
+        // A collection on one shard can keep any index unique, and needs no key order.
         SupportingIndex rules =
                 new SupportingIndex(plan.namespace(), plan.key(), false, true, plan.splittable() && !convertsIndexes);
         if (plan.splittable()) {
@@ -189,7 +163,7 @@ final class ReshardDonor {
         BsonArray indexes = new BsonArray();
         entry.indexes().stream()
                 .filter(index -> index.isReady() && !index.definition().isId())
-                // One of another key's defaults is of no use to this one.
+                // An index on the defaults of another shard key is not needed any more.
                 .filter(index -> !(index.definition().method() instanceof AccessMethod.Placement)
                         || index.definition().supports(plan.key()))
                 .forEach(index -> indexes.add(index.definition().toDocument().toBson()));
@@ -225,173 +199,84 @@ final class ReshardDonor {
      */
     BlockReply block(UUID id, int attempt, long millis, Operation operation) {
         DonorOperation donated = donated(id);
-        Deadline bound = Deadline.in(parts.clock(), millis);
-        long began = parts.clock().nanos();
-        boolean isNew = change(
-                donated,
-                operation,
-                row -> {
-                    if (ReshardRows.attempt(row) > attempt
-                            || ReshardRows.attempt(row) == attempt
-                                    && ReshardDonorState.of(row) != ReshardDonorState.BLOCKED) {
-                        throw late();
-                    }
-                    return next(row, ReshardDonorState.BLOCKED, attempt);
-                },
-                owned -> owned.block(all(owned.key())));
-        if (isNew) {
-            donated.blocksSince(began);
-            parts.term().task("unblock " + id).start(Trigger.after(Duration.ofNanos(bound.nanosLeft())), _ -> {
-                unblockQuietly(id, attempt);
-                return Trigger.DONE;
-            });
-        }
-        Operation draining = Operation.ofProcess("reshardCollection", "admin", bound);
-        try {
-            CollectionEntry entry =
-                    parts.snapshots().catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
-            parts.locks()
-                    .drain(entry.ident(), all(entry.ownership().orElseThrow().key()), draining);
-        } catch (CommandException e) {
-            unblockQuietly(id, attempt); // A retry of this request may have led to the commit.
-            throw e.code() == MAX_TIME_MS_EXPIRED ? late() : e;
-        }
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            CollectionEntry entry =
-                    snapshot.catalog().find(donated.plan().uuid()).orElseThrow(ReshardDonor::late);
-            donated.blockAt(snapshot.time());
-            return new BlockReply(snapshot.time(), snapshot.totals(entry).ownedSum());
-        }
-    }
+        Deadline deadline = Deadline.in(jobs.clock(), millis);
+long began = jobs.clock().nanos();
+CriticalSection section = criticalSection(donated, attempt);
+if (section.blockWrites(operation)) {
+donated.blocksSince(began);
+jobs.term().task("unblock " + id).start(Trigger.after(Duration.ofNanos(deadline.nanosLeft())), _ -> {
+expire(id, attempt);
+return Trigger.DONE;
+});
+}
+try {
+section.drainWrites(deadline);
+} catch (CommandException e) {
+expire(id, attempt); // A retry of this request may have led to the commit.
+throw e.code() == MAX_TIME_MS_EXPIRED ? Holder.Resharding.timedOut() : e;
+}
+try (Snapshot snapshot = source.snapshots().open()) {
+CollectionEntry entry = snapshot.catalog().find(donated.plan().uuid()).orElseThrow(Holder.Resharding::timedOut);
+donated.blockAt(snapshot.time());
+return new BlockReply(snapshot.time(), snapshot.totals(entry).ownedSum());
+}
+}
 
-    private static CommandException late() {
-        return RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
-                "The resharding critical section timed out before the commit");
-    }
+/** Blocks reads too. From now on only the coordinator can end the critical section. */
+void decide(UUID id, int attempt, Operation operation) {
+criticalSection(donated(id), attempt).blockReads(operation);
+}
 
-    private static BsonDocument next(BsonDocument row, ReshardDonorState state, int attempt) {
-        BsonDocument next = state.applyTo(row);
-        next.put("attempt", new BsonInt32(attempt));
-        return next;
-    }
+/** Ends the critical section, and rejects later requests of this attempt. */
+void unblock(UUID id, int attempt, Operation operation) {
+DonorOperation donated = donated(id);
+var _ = criticalSection(donated, attempt).release(CriticalSection.Exit.RETRY, operation);
+donated.blockAt(-1);
+}
 
-    /** Stores a state transition together with the collection's ownership. Returns false if nothing changed. */
-    private boolean change(
-            DonorOperation donated,
-            Operation operation,
-            UnaryOperator<BsonDocument> state,
-            UnaryOperator<Ownership> ownership) {
-        Namespace namespace = donated.plan().namespace();
-        return parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(namespace), operation, evaluation -> {
-            BsonDocument row = row(evaluation.snapshot(), donated.plan().id()).orElseThrow(ReshardDonor::late);
-            BsonDocument next = state.apply(row);
-            if (next.equals(row)) {
-                return false;
-            }
-            evaluation
-                    .snapshot()
-                    .find(namespace)
-                    .filter(entry -> entry.uuid().equals(donated.plan().uuid()))
-                    .flatMap(CollectionEntry::ownership)
-                    .ifPresent(owned -> evaluation.setOwnership(namespace, Optional.of(ownership.apply(owned))));
-            evaluation.put(ReshardRows.DONORS, next);
-            return true;
-        });
-    }
+/** Ends an attempt's critical section, unless the coordinator has decided to commit. */
+private void expire(UUID id, int attempt) {
+try {
+DonorOperation donated = donated(id);
+if (criticalSection(donated, attempt).release(CriticalSection.Exit.EXPIRED, jobs.operation("reshardCollection"))) {
+donated.blockAt(-1);
+LogEvent.log(LOG.atInfo(), 20_000_057, "Unblocking writes to {namespace}: the resharding critical section timed out", donated.plan().namespace());
+}
+} catch (CommandException e) {
+// The operation has ended, or the next primary will unblock.
+LOG.debug("not unblocked: {}", e.getMessage());
+}
+}
 
-    /** Blocks reads too. From now on only the coordinator can end the critical section. */
-    void decide(UUID id, int attempt, Operation operation) {
-        boolean unused = change(
-                donated(id),
-                operation,
-                row -> {
-                    boolean isBlocked = ReshardRows.attempt(row) == attempt
-                            && ReshardDonorState.of(row) != ReshardDonorState.FOLLOWING;
-                    if (!isBlocked) {
-                        throw late();
-                    }
-                    return next(row, ReshardDonorState.COMMITTING, attempt);
-                },
-                owned -> owned.commit(all(owned.key())));
-    }
+private CriticalSection criticalSection(DonorOperation donated, int attempt) {
+ReshardPlan plan = donated.plan();
+return placements.criticalSection(new Holder.Resharding(plan.id(), plan.namespace(), plan.uuid(), attempt));
+}
 
-    /** Ends the critical section, and rejects later requests of this attempt. */
-    void unblock(UUID id, int attempt, Operation operation) {
-        DonorOperation donated = donated(id);
-        boolean unused =
-                change(donated, operation, row -> unblocked(row, attempt), owned -> owned.release(all(owned.key())));
-        donated.blockAt(-1);
-    }
+/** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
+void dropReplaced(ReshardPlan plan, Operation operation) {
+if (source.snapshots().catalog().find(plan.uuid()).isEmpty()) {
+return;
+}
+// Refresh first, so that a stale router is redirected instead of finding no collection.
+var _ = refresher.refresh(plan.namespace(), operation);
+var _ = placements.dropLeftover(plan.namespace(), plan.uuid(), Leftover.RESHARDED, operation);
+}
 
-    private static BsonDocument unblocked(BsonDocument row, int attempt) {
-        return ReshardRows.attempt(row) > attempt ? row : next(row, ReshardDonorState.FOLLOWING, attempt);
-    }
-
-    private void unblockQuietly(UUID id, int attempt) {
-        try {
-            DonorOperation donated = donated(id);
-            boolean unblocked = change(
-                    donated,
-                    parts.operation("reshardCollection"),
-                    row -> ReshardDonorState.of(row) == ReshardDonorState.BLOCKED ? unblocked(row, attempt) : row,
-                    owned -> owned.release(all(owned.key())));
-            if (unblocked) {
-                donated.blockAt(-1);
-                LogEvent.log(
-                        LOG.atInfo(),
-                        20_000_057,
-                        "Unblocking writes to {namespace}: the resharding critical section timed out",
-                        donated.plan().namespace());
-            }
-        } catch (CommandException e) {
-            // The operation has ended, or the next primary will unblock.
-            LOG.debug("not unblocked: {}", e.getMessage());
-        }
-    }
-
-    /** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
-    void dropReplaced(ReshardPlan plan, Operation operation) {
-        if (parts.snapshots().catalog().find(plan.uuid()).isEmpty()) {
-            return;
-        }
-        // Refresh first, so that a stale router is redirected instead of finding no collection.
-        var _ = parts.refresher().refresh(plan.namespace(), operation);
-        Departures.record(parts.atomicWrite(), plan.namespace().toString(), operation);
-        parts.atomicWrite().run(List.of(plan.namespace()), List.of(), operation, evaluation -> {
-            evaluation
-                    .snapshot()
-                    .find(plan.namespace())
-                    .filter(entry -> entry.uuid().equals(plan.uuid()))
-                    .ifPresent(entry -> evaluation.drop(entry.namespace()));
-            return null;
-        });
-    }
-
-    /** Deletes the operation's state and unblocks writes. */
-    void forget(ReshardPlan plan, Operation operation) {
-        Optional<BsonDocument> stored;
-        try (Snapshot snapshot = parts.snapshots().open()) {
-            stored = row(snapshot, plan.id());
-        }
-        if (stored.isPresent()) {
-            DonorOperation donated = donated(plan.id());
-            boolean unused = change(
-                    donated,
-                    operation,
-                    row -> next(row, ReshardDonorState.FOLLOWING, Integer.MAX_VALUE),
-                    owned -> owned.release(all(owned.key())).withRetainedKey(Optional.empty()));
-            parts.atomicWrite().run(List.of(ReshardRows.DONORS), List.of(), operation, evaluation -> {
-                boolean gone = evaluation.delete(ReshardRows.DONORS, new BsonBinary(plan.id()));
-                return gone;
-            });
-        }
-        Optional<DonorOperation> gone = Optional.ofNullable(known.remove(plan.id()));
-        if (stored.isEmpty()) {
-            // The copy is in its place, since a moment ago.
+/** Deletes the operation's state and unblocks writes. */
+void forget(ReshardPlan plan, Operation operation) {
+Optional<ReshardDonorDocument> stored = RESHARD_DONORS.find(source.snapshots(), plan.id());
+if (stored.isPresent()) {
+var _ = criticalSection(donated(plan.id()), stored.get().attempt()).release(CriticalSection.Exit.ABORT, operation);
+RESHARD_DONORS.delete(atomicWrite, plan.id(), operation);
+}
+Optional<DonorOperation> gone = Optional.ofNullable(known.remove(plan.id()));
+if (stored.isEmpty()) {
+            // The commit has just deleted the document, and ended the critical section.
             gone.ifPresent(donated -> donated.blockedSince()
                     .ifPresent(since ->
-                            parts.counters().reshardingBlocked((parts.clock().nanos() - since) / 1_000_000)));
+                            jobs.counters().reshardingBlocked((jobs.clock().nanos() - since) / 1_000_000)));
         }
-        parts.counters().reshardsNoMore(plan.namespace());
+        jobs.counters().reshardsNoMore(plan.namespace());
     }
 }

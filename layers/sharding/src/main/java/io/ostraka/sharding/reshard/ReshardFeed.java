@@ -16,7 +16,8 @@ import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CopyFeed;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopySource;
 import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -35,21 +36,21 @@ final class ReshardFeed extends CopyFeed {
     /** One request is open for each pair of shards. This keeps a donor's rate of empty replies constant as recipients are added. */
     private static final long POLL_MILLIS_PER_RECIPIENT = 30;
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopySource source;
     private final DonorOperation donor;
     private final ShardId recipient;
     private final KeyRanges ranges;
 
-    ReshardFeed(MoverParts parts, DonorOperation donor, ShardId recipient, ShardId self) {
-        super(parts, donor.plan().namespace(), donor.plan().uuid(), recipient.equals(self));
-        this.parts = parts;
+    ReshardFeed(CopyJobs jobs, CopySource source, DonorOperation donor, ShardId recipient, ShardId self) {
+        super(jobs, source, donor.plan().namespace(), donor.plan().uuid(), recipient.equals(self));
+        this.jobs = jobs; this.source = source;
         this.donor = donor;
         this.recipient = recipient;
         ranges = donor.rangesOf(recipient);
     }
 
     CloneBatch documents(Optional<BsonBinary> after, Operation operation) {
-        parts.snapshots()
+        source.snapshots()
                 .catalog()
                 .find(donor.plan().uuid())
                 .flatMap(this::sharedScan)
@@ -69,7 +70,7 @@ final class ReshardFeed extends CopyFeed {
                         donor.plan().isRevert()
                                 ? MAX_POLL_MILLIS
                                 : Math.max(
-                                        parts.limits().pollMillis(),
+                                        jobs.limits().pollMillis(),
                                         Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount())));
         CatchUpBatch changes = awaitChanges(
                 after,
@@ -87,7 +88,7 @@ final class ReshardFeed extends CopyFeed {
 
     private void checkLag(CatchUpBatch batch) {
         CatchUpLag lag = donor.lag(recipient);
-        lag.afterBatch(batch.upTo(), batch.more(), parts.snapshots().time());
+        lag.afterBatch(batch.upTo(), batch.more(), source.snapshots().time());
         if (lag.isDiverging()) {
             throw ErrorCode.OPERATION_FAILED.because(
                     "Resharding of '%s' cannot catch up: for over an hour, it was written faster than shard '%s' could copy it. Retry when there are fewer writes.",
@@ -102,7 +103,7 @@ final class ReshardFeed extends CopyFeed {
                 snapshot,
                 collection,
                 donor.cloneLimit().included(snapshot, collection),
-                parts.limits().rowsScanned());
+                jobs.limits().rowsScanned());
         byte[] position = after.orElse(SharedScan.START);
         SharedScan.Visitor visitor = new OrderKeyBudget(collection, donor.plan().key(), batch::add);
         return sharedScan(collection)

@@ -2,26 +2,30 @@ package io.ostraka.sharding.reshard;
 
 import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOUT;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_ABORTED;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_RECIPIENTS;
 
-import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.Totals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopyPeers;
+import io.ostraka.sharding.mover.CopyTarget;
+import io.ostraka.sharding.placement.Ownerships;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.ReceiveReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardingIsOpenRequest;
-import io.ostraka.sharding.remote.ShardClients;
-import io.ostraka.sharding.shard.ReshardRows;
+import io.ostraka.sharding.protocol.TrialRequests.TrialReply;
 import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.ReshardRecipientDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -29,34 +33,28 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
-import org.bson.BsonValue;
 
 /** A shard's role as a resharding recipient. */
-final class ReshardRecipient implements AutoCloseable {
+public final class ReshardRecipient implements AutoCloseable {
     /** How long a poll waits for the streams to catch up. */
     private static final long POLL_MILLIS = 1_000;
     /** The timeout for {@link #beginning}. */
     private static final long BEGINNING_NANOS = 30_000_000_000L;
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyPeers peers; private final CopyTarget target; private final AtomicWrite atomicWrite; private final CollectionWriter collections; private final Ids ids;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
     /** Serializes the start and the cleanup of operations. */
     private final ReentrantLock beginning = new ReentrantLock();
 
-    ReshardRecipient(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
-        this.parts = parts;
+    public ReshardRecipient(CopyJobs jobs, CopyPeers peers, CopyTarget target, AtomicWrite atomicWrite, CollectionWriter collections, Ids ids, Supplier<Optional<ShardIdentity>> identity) {
+        this.jobs = jobs; this.peers = peers; this.target = target; this.atomicWrite = atomicWrite; this.collections = collections; this.ids = ids;
         this.identity = identity;
     }
 
     ShardId self() {
         return identity.get().orElseThrow().shard();
-    }
-
-    private static Optional<BsonDocument> row(Snapshot snapshot, UUID id) {
-        return StoredRows.get(snapshot, ReshardRows.RECIPIENTS, new BsonBinary(id));
     }
 
     /** Starts or resumes the copy if it is not running, and waits briefly for it to catch up. */
@@ -65,12 +63,12 @@ final class ReshardRecipient implements AutoCloseable {
         if (copy == null || !copy.isRunning()) {
             copy = begin(request, operation);
         }
-        boolean caughtUp = copy.awaitCaughtUp(Deadline.in(parts.clock(), POLL_MILLIS), operation);
+        boolean caughtUp = copy.awaitCaughtUp(Deadline.in(jobs.clock(), POLL_MILLIS), operation);
         return new ReceiveReply(copy.isCloned(), caughtUp);
     }
 
     private Totals totals(ReshardPlan plan) {
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        try (Snapshot snapshot = target.snapshots().open()) {
             return snapshot.totals(snapshot.catalog().get(plan.hidden()));
         }
     }
@@ -88,7 +86,7 @@ final class ReshardRecipient implements AutoCloseable {
                 .map(copy -> {
                     BsonDocument row = copy.request()
                             .plan()
-                            .shown("ReshardingRecipientService", parts.clock().wallMillis());
+                            .shown("ReshardingRecipientService", jobs.clock().wallMillis());
                     row.putAll(copy.progress());
                     return row;
                 })
@@ -104,7 +102,7 @@ final class ReshardRecipient implements AutoCloseable {
                 return other;
             }
             // A request that was on its way for long must not begin what has ended.
-            if (!ReshardingIsOpenReply.parse(parts.config(new ReshardingIsOpenRequest(plan).toBson()))
+            if (!ReshardingIsOpenReply.parse(peers.callConfig(new ReshardingIsOpenRequest(plan).toBson()))
                     .open()) {
                 throw RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
             }
@@ -114,7 +112,7 @@ final class ReshardRecipient implements AutoCloseable {
             if (!plan.isRevert()) {
                 createCopy(request, operation);
             }
-            RecipientOperation copy = new RecipientOperation(parts, peers(), request, self());
+            RecipientOperation copy = new RecipientOperation(jobs, target, peers.shards(), request, self());
             copy.start();
             copies.put(plan.id(), copy);
             return copy;
@@ -123,42 +121,39 @@ final class ReshardRecipient implements AutoCloseable {
         }
     }
 
-    /** The shards at the addresses the config servers know. */
-    ShardClients peers() {
-        Map<ShardId, String> hosts = new ConcurrentHashMap<>();
-        for (BsonValue shard : parts.config(new GetShardsRequest().toBson()).getArray("shards")) {
-            ShardRow row = ShardRow.of(shard.asDocument());
-            hosts.put(row.id(), row.connectionString());
-        }
-        return new ShardClients(parts.client(), shard -> hosts.getOrDefault(shard, ""));
-    }
+    /** Measures the cloning rate for a dry run. */
+TrialReply trial(ReshardReceiveRequest request, Operation operation) {
+return new TrialClone(jobs, collections, target.documents(), peers.shards(), request, self(), ids.uuid()).run(operation);
+}
 
-    private void createCopy(ReshardReceiveRequest request, Operation operation) {
+/** Drops, in the background, the trial collections of an earlier primary. */
+void dropTrials() {
+for (Namespace leftover : TrialClone.collections(target.snapshots())) {
+jobs.term().task("trial-clone-cleanup").once(_ -> TrialClone.drop(jobs, collections, leftover));
+}
+}
+
+private void createCopy(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
-        Optional<CollectionEntry> left = parts.snapshots()
+        Optional<CollectionEntry> left = target.snapshots()
                 .catalog()
                 .find(plan.hidden())
                 .filter(entry -> !entry.uuid().equals(plan.newUuid()));
         if (left.isPresent()) {
-            boolean unused = parts.collections().drop(plan.hidden(), operation);
+            boolean unused = collections.drop(plan.hidden(), operation);
         }
-        boolean unused = parts.collections().create(plan.hidden(), definition(request), operation);
-        parts.atomicWrite().run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
-            if (row(evaluation.snapshot(), plan.id()).isEmpty()) {
-                evaluation.put(ReshardRows.RECIPIENTS, ReshardRows.recipient(plan));
-            }
-            return null;
-        });
-    }
+        boolean unused = collections.create(plan.hidden(), definition(request), operation);
+        var _ = RESHARD_RECIPIENTS.putIfAbsent(atomicWrite, new ReshardRecipientDocument(plan), operation);
+}
 
-    /** Waits for each donor's last write, and returns the copy's checksum. Throws ReshardingCriticalSectionTimeout. */
+/** Waits for each donor's last write, and returns the copy's checksum. Throws ReshardingCriticalSectionTimeout. */
     BsonDocument drain(UUID id, Map<ShardId, Long> at, long millis, Operation operation) {
         RecipientOperation copy = copies.get(id);
         if (copy == null) {
             throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
                     "Resharding operation %s is not running on this shard", id);
         }
-        copy.awaitDrained(at, Deadline.in(parts.clock(), millis), operation);
+        copy.awaitDrained(at, Deadline.in(jobs.clock(), millis), operation);
         return totals(copy.request().plan()).all().putInto(new BsonDocument());
     }
 
@@ -170,7 +165,7 @@ final class ReshardRecipient implements AutoCloseable {
             if (copy != null) {
                 copy.stop();
             }
-            boolean isHere = parts.snapshots()
+            boolean isHere = target.snapshots()
                     .catalog()
                     .find(plan.hidden())
                     .filter(entry -> entry.uuid().equals(plan.newUuid()))
@@ -180,18 +175,15 @@ final class ReshardRecipient implements AutoCloseable {
                         "The resharded collection has not replaced the original yet");
             }
             if (isHere) {
-                boolean unused = parts.collections().drop(plan.hidden(), operation);
+                boolean unused = collections.drop(plan.hidden(), operation);
             }
-            for (CollectionEntry entry : parts.snapshots().catalog().ofDatabase("config")) {
-                if (ReshardRows.isProgress(entry.namespace(), plan.id())) {
-                    boolean unused = parts.collections().drop(entry.namespace(), operation);
+            for (CollectionEntry entry : target.snapshots().catalog().ofDatabase("config")) {
+                if (ReshardRecipientDocument.isProgressCollection(entry.namespace(), plan.id())) {
+                    boolean unused = collections.drop(entry.namespace(), operation);
                 }
             }
-            parts.atomicWrite().run(List.of(ReshardRows.RECIPIENTS), List.of(), operation, evaluation -> {
-                boolean gone = evaluation.delete(ReshardRows.RECIPIENTS, new BsonBinary(plan.id()));
-                return gone;
-            });
-        } finally {
+            RESHARD_RECIPIENTS.delete(atomicWrite, plan.id(), operation);
+} finally {
             beginning.unlock();
         }
     }
@@ -206,6 +198,6 @@ final class ReshardRecipient implements AutoCloseable {
                 Optional.of(request.plan().newUuid()),
                 request.options(),
                 request.indexDefinitions(),
-                Optional.of(request.plan().ownershipOfCopy()));
+                Optional.of(Ownerships.reshardingCopy(request.plan())));
     }
 }

@@ -9,9 +9,9 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.migration.ReshardWriter;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.mover.CopyPosition;
+import io.ostraka.sharding.mover.CopyJobs;
 import io.ostraka.sharding.mover.CopyStream;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyTarget;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.ReshardingRequests.Donor;
@@ -20,8 +20,9 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.remote.ShardClients;
-import io.ostraka.sharding.shard.ReshardRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.CopyPosition;
+import io.ostraka.sharding.state.ReshardRecipientDocument;
+import io.ostraka.sharding.state.StoredRows;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonBinary;
@@ -46,7 +47,7 @@ final class ReshardStream extends CopyStream {
         void failed(CommandException error);
     }
 
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyTarget target;
     private final ShardClients peers;
     private final ReshardPlan plan;
     private final Donor donor;
@@ -62,33 +63,32 @@ final class ReshardStream extends CopyStream {
     private Deadline nextAcknowledgment;
 
     ReshardStream(
-            MoverParts parts,
+            CopyJobs jobs, CopyTarget target,
             ShardClients peers,
             ReshardReceiveRequest request,
             int donorIndex,
             ShardId self,
             Owner owner) {
-        super(
-                parts,
+        super(jobs, target,
                 "reshard " + request.plan().id() + " from donor " + donorIndex,
                 Optional.of(request.plan().newUuid()),
                 MAX_FAILURES);
-        this.parts = parts;
+        this.jobs = jobs; this.target = target;
         this.peers = peers;
         this.self = self;
         this.owner = owner;
         plan = request.plan();
         donor = request.donors().get(donorIndex);
-        Namespace progress = ReshardRows.progress(plan.id(), donor.shard());
-        writer = parts.documents()
+        Namespace progress = ReshardRecipientDocument.progressCollection(plan.id(), donor.shard());
+        writer = target.documents()
                 .resharding(new ReshardWriter.Stream(
                         plan.hidden(),
                         Optional.of(progress),
                         donorIndex,
                         request.donors().size(),
                         donor.ownership()));
-        nextAcknowledgment = Deadline.in(parts.clock(), ACKNOWLEDGE_MILLIS);
-        try (Snapshot snapshot = parts.snapshots().open()) {
+        nextAcknowledgment = Deadline.in(jobs.clock(), ACKNOWLEDGE_MILLIS);
+        try (Snapshot snapshot = target.snapshots().open()) {
             position = StoredRows.all(snapshot, progress).stream()
                     .findFirst()
                     .map(CopyPosition::in)
@@ -146,8 +146,8 @@ final class ReshardStream extends CopyStream {
     @Override
     protected BsonDocument catchUpRequest(CopyPosition from) {
         requestedSeconds = Math.max(
-                parts.clock().wallMillis() / 1000,
-                CatchUpPace.seconds(parts.snapshots().time()));
+                jobs.clock().wallMillis() / 1000,
+                CatchUpPace.seconds(target.snapshots().time()));
         return new ReshardRowsRequest(plan.id(), self, from.upTo(), from.skip(), acknowledged).toBson();
     }
 
@@ -173,7 +173,7 @@ final class ReshardStream extends CopyStream {
         }
         if (acknowledges) {
             acknowledged = next.upTo();
-            nextAcknowledgment = Deadline.in(parts.clock(), ACKNOWLEDGE_MILLIS);
+            nextAcknowledgment = Deadline.in(jobs.clock(), ACKNOWLEDGE_MILLIS);
         }
         caughtUp = pace.afterBatch(batch.upTo(), batch.more(), requestedSeconds);
         position = next;
@@ -186,7 +186,7 @@ final class ReshardStream extends CopyStream {
     }
 
     private Operation writing() {
-        return parts.operation("reshardCollection").unhurried();
+        return jobs.operation("reshardCollection").unhurried();
     }
 
     private static RawDocument stored(CopyPosition position) {

@@ -1,16 +1,20 @@
 package io.ostraka.sharding.reshard;
 
+import static io.ostraka.sharding.state.StateCollection.RESHARD_DONORS;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_RECIPIENTS;
+
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.mover.MoverParts;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopyPeers;
 import io.ostraka.sharding.protocol.Replies.ReshardingIsOpenReply;
 import io.ostraka.sharding.protocol.ReshardingReplies.DonateReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardBlockRequest;
@@ -34,9 +38,7 @@ import io.ostraka.sharding.protocol.VerificationRequests.Digest;
 import io.ostraka.sharding.protocol.VerificationRequests.DigestRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.PinRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
-import io.ostraka.sharding.shard.ReshardRows;
-import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.shard.RangeDeleter;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -48,35 +50,31 @@ import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 
 /** A shard's resharding commands, as donor and as recipient. */
 public final class Resharder implements AutoCloseable {
-    private final MoverParts parts;
+    private final CopyJobs jobs; private final CopyPeers peers; private final Snapshots snapshots; private final RangeDeleter deleter;
     private final ReshardDonor donor;
     private final KeySample sample;
     private final ReentrantLock lifecycle = new ReentrantLock();
     private final Map<UUID, CopyVerifier> verifiers = new ConcurrentHashMap<>();
     private final ReshardRecipient recipient;
 
-    public Resharder(MoverParts parts, Supplier<Optional<ShardIdentity>> identity) {
-        this.parts = parts;
-        donor = new ReshardDonor(parts);
-        sample = new KeySample(parts.snapshots(), parts.units().indexer(), parts.ids(), parts.disk());
-        recipient = new ReshardRecipient(parts, identity);
-    }
+    public Resharder(CopyJobs jobs, CopyPeers peers, Snapshots snapshots, RangeDeleter deleter, ReshardDonor donor, ReshardRecipient recipient, KeySample sample) {
+this.jobs = jobs; this.peers = peers; this.snapshots = snapshots; this.deleter = deleter;
+this.donor = donor;
+this.recipient = recipient;
+this.sample = sample;
+}
 
-    /** Begins to lead. */
-    public void start() {
-        parts.term().task("resharding-recovery").once(_ -> donor.start());
-        for (Namespace leftover : TrialClone.collections(parts)) {
-            parts.term().task("trial-clone-cleanup").once(_ -> TrialClone.drop(parts, leftover));
-        }
-    }
+/** Starts the recovery of a new primary. */
+public void start() {
+jobs.term().task("resharding-recovery").once(_ -> donor.start());
+recipient.dropTrials();
+}
 
-    public List<Command<?>> commands() {
+public List<Command<?>> commands() {
         return List.of(
                 step(
                         ReshardDonateRequest.NAME,
@@ -98,7 +96,7 @@ public final class Resharder implements AutoCloseable {
                                 .orElseThrow(CopyVerifier::snapshotLost)
                                 .digest(request, operation))),
                 step(DescribeRequest.NAME, DescribeRequest::parse, (request, _) -> {
-                    try (Snapshot snapshot = parts.snapshots().open()) {
+                    try (Snapshot snapshot = snapshots.open()) {
                         return reply(ReshardDonor.describe(
                                 request.plan(), request.convertsIndexes(), recipient.self(), snapshot));
                     }
@@ -106,15 +104,10 @@ public final class Resharder implements AutoCloseable {
                 step(
                         TrialRequest.NAME,
                         TrialRequest::parse,
-                        (request, operation) -> new TrialClone(
-                                        parts, recipient.peers(), request.receive(), recipient.self())
-                                .run(operation)
+                        (request, operation) -> recipient.trial(request.receive(), operation)
                                 .toBson()),
                 CommandSpec.internal(TrialBatchRequest.NAME, CommandRequirements.Kind.CONTROL, TrialBatchRequest::parse)
-                        .handleRaw((request, operation) -> new ReshardFeed(
-                                        parts,
-                                        new DonorOperation(request.plan(), /* trial= */ true, parts.clock()),
-                                        request.to(),
+                        .handleRaw((request, operation) -> donor.trialFeed(request.plan(), request.to(),
                                         recipient.self())
                                 .documents(request.after(), operation)
                                 .toRaw()),
@@ -192,7 +185,7 @@ public final class Resharder implements AutoCloseable {
 
     /** A request that arrives after the abort must not pin the oplog again. */
     private BsonDocument donate(ReshardPlan plan, Operation operation) {
-        if (!ReshardingIsOpenReply.parse(parts.config(new ReshardingIsOpenRequest(plan).toBson()))
+        if (!ReshardingIsOpenReply.parse(peers.callConfig(new ReshardingIsOpenRequest(plan).toBson()))
                 .open()) {
             throw ErrorCode.RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
         }
@@ -202,7 +195,7 @@ public final class Resharder implements AutoCloseable {
 
     private BsonDocument exclusively(Operation operation, Supplier<BsonDocument> step) {
         operation.awaitLock(
-                lifecycle, TimeUnit.MILLISECONDS.toNanos(parts.limits().callMillis()));
+                lifecycle, TimeUnit.MILLISECONDS.toNanos(jobs.limits().callMillis()));
         try {
             return step.get();
         } finally {
@@ -216,17 +209,15 @@ public final class Resharder implements AutoCloseable {
 
     /** A late request must not open a snapshot that nothing would close. */
     private CopyVerifier verifier(ReshardPlan plan) {
-        parts.term().operation().checkAlive();
+        jobs.term().operation().checkAlive();
         return verifiers.computeIfAbsent(plan.id(), id -> {
-            try (Snapshot snapshot = parts.snapshots().open()) {
-                if (Stream.of(ReshardRows.DONORS, ReshardRows.RECIPIENTS)
-                        .allMatch(states -> StoredRows.get(snapshot, states, new BsonBinary(id))
-                                .isEmpty())) {
-                    throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
+            try (Snapshot snapshot = snapshots.open()) {
+                if (RESHARD_DONORS.find(snapshot, id).isEmpty() && RESHARD_RECIPIENTS.find(snapshot, id).isEmpty()) {
+throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
                             "The resharding of '%s' has ended", plan.namespace());
                 }
             }
-            return new CopyVerifier(parts, plan);
+            return new CopyVerifier(jobs, snapshots, deleter, plan);
         });
     }
 
@@ -235,7 +226,7 @@ public final class Resharder implements AutoCloseable {
     }
 
     private ReshardFeed reader(UUID plan, ShardId to) {
-        return new ReshardFeed(parts, donor.donated(plan), to, recipient.self());
+        return donor.feed(plan, to, recipient.self());
     }
 
     private BsonDocument forget(ReshardForgetRequest request, Operation operation) {

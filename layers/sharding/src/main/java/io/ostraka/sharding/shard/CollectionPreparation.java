@@ -10,12 +10,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.Generation;
-import io.ostraka.core.placement.KeyRange;
-import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.Ownership;
-import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
@@ -25,9 +20,11 @@ import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
-import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.node.write.WriteUnits;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.placement.CriticalSection;
+import io.ostraka.sharding.placement.Holder;
+import io.ostraka.sharding.placement.LocalPlacements;
+import io.ostraka.sharding.placement.Ownerships;
 import io.ostraka.sharding.protocol.DdlReplies.PrepareCollectionReply;
 import java.time.Duration;
 import java.util.List;
@@ -66,8 +63,7 @@ public final class CollectionPreparation {
     private final CollectionWriter collectionWriter;
     private final IndexWriter indexWriter;
     private final CollectionWriter unseenCollections;
-    private final AtomicWrite atomicWrite;
-    private final WriteUnits units;
+    private final LocalPlacements placements;
     private final Clock clock;
     private final AtomicLong requests = new AtomicLong();
     /**
@@ -81,15 +77,13 @@ public final class CollectionPreparation {
             CollectionWriter collectionWriter,
             IndexWriter indexWriter,
             CollectionWriter unseenCollections,
-            AtomicWrite atomicWrite,
-            WriteUnits units,
+            LocalPlacements placements,
             Clock clock) {
         this.snapshots = snapshots;
         this.collectionWriter = collectionWriter;
         this.indexWriter = indexWriter;
         this.unseenCollections = unseenCollections;
-        this.atomicWrite = atomicWrite;
-        this.units = units;
+        this.placements = placements;
         this.clock = clock;
     }
 
@@ -229,109 +223,52 @@ public final class CollectionPreparation {
         }
     }
 
-    private static KeyRange all(ShardKey key) {
-        return new KeyRange(key.lowest(), key.highest());
-    }
-
-    /** Everything is owned and blocked, in no generation. */
-    static Ownership blocked(ShardKey key) {
-        PlacementVersion none = new PlacementVersion(Generation.UNTRACKED, 0, 0);
-        return Ownership.of(key, none, KeyRanges.of(List.of(all(key)))).block(all(key));
-    }
-
-    /** The same of a name that is kept free: nothing is owned, and nobody has anything to write. */
-    private static Ownership reserved(ShardKey key) {
-        Ownership blocked = blocked(key);
-        return new Ownership(key, blocked.version(), KeyRanges.NONE, blocked.blocked(), KeyRanges.NONE);
-    }
-
-    /** Whether a collection is nothing but a name that is kept free. */
-    static boolean isReserved(Ownership ownership) {
-        return ownership.isPrepared() && ownership.owned().isEmpty();
-    }
-
     /**
-     * Writers wait until they are released, and then look again. A statement of many documents that has begun goes on, and
-     * none begins; where it does not end soon the block is lifted for as long as it was tried, and then tried for longer.
+     * Blocks new writes and waits for running ones. If a long write outlasts the wait, the other writers resume for as long as
+     * they were blocked, and the next attempt waits longer.
      */
-    private void block(SupportingIndex index, UUID uuid, long request, Operation operation) {
-        Namespace namespace = index.namespace();
-        long millis = FIRST_DRAIN_MILLIS;
-        while (true) {
-            setBlocked(index, uuid, request, operation);
-            Operation draining = Operation.ofProcess("shardCollection", "admin", Deadline.in(clock, millis));
-            try {
-                int ident = snapshots.catalog().get(namespace).ident();
-                units.primary().locks().drain(ident, all(index.key()), draining);
-                return;
-            } catch (CommandException e) {
-                lift(namespace, request, operation);
-                if (e.code() != MAX_TIME_MS_EXPIRED) {
-                    throw e;
-                }
-            }
-            operation.checkAlive();
-            operation.sleep(Duration.ofMillis(millis));
-            millis = Math.min(LAST_DRAIN_MILLIS, millis * 2);
-        }
-    }
+private void block(SupportingIndex index, UUID uuid, long request, Operation operation) {
+Namespace namespace = index.namespace();
+CriticalSection section = placements.criticalSection(new Holder.Ddl(namespace, uuid, index.key()));
+long millis = FIRST_DRAIN_MILLIS;
+while (true) {
+var _ = section.blockWrites(snapshot -> {
+checkLatest(namespace, request);
+checkIndexes(index, uuid, snapshot);
+}, operation);
+try {
+section.drainWrites(Deadline.in(clock, millis));
+return;
+} catch (CommandException e) {
+// After a later request, the block belongs to that one.
+var _ = section.release(CriticalSection.Exit.RETRY, _ -> checkLatest(namespace, request), operation);
+if (e.code() != MAX_TIME_MS_EXPIRED) {
+throw e;
+}
+}
+operation.checkAlive();
+operation.sleep(Duration.ofMillis(millis));
+millis = Math.min(LAST_DRAIN_MILLIS, millis * 2);
+}
+}
 
-    private void setBlocked(SupportingIndex index, UUID uuid, long request, Operation operation) {
-        Namespace namespace = index.namespace();
-        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
-            checkLatest(namespace, request);
-            CollectionEntry entry = evaluation
-                    .snapshot()
-                    .find(namespace)
-                    .filter(found -> found.uuid().equals(uuid))
-                    .orElseThrow(() -> NAMESPACE_NOT_FOUND.because("'%s' was dropped during the operation", namespace));
-            entry.checkNoIndexBuild("shard or move");
-            boolean empty = evaluation.snapshot().totals(entry).documents() == 0;
-            if (!index.missing(Optional.of(entry), empty).isEmpty()) {
-                throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");
-            }
-            Optional<Ownership> now = evaluation.ownership(namespace);
-            if (now.isPresent() && !now.get().isPrepared()) {
-                throw CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' is already sharded", namespace);
-            }
-            evaluation.setOwnership(namespace, Optional.of(blocked(index.key())));
-            return null;
-        });
-    }
+private static void checkIndexes(SupportingIndex index, UUID uuid, Snapshot snapshot) {
+snapshot.find(index.namespace()).filter(entry -> entry.uuid().equals(uuid)).ifPresent(entry -> {
+entry.checkNoIndexBuild("shard or move");
+boolean empty = snapshot.totals(entry).documents() == 0;
+if (!index.missing(Optional.of(entry), empty).isEmpty()) {
+throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");
+}
+});
+}
 
-    /**
-     * Blocks writers of an empty collection that is about to get chunks here, unless it is known here as tracked already. A
-     * request may be on its way that was sent when nothing was sharded: what it wrote here before the shard knows what it
-     * owns would be seen by nobody.
-     */
-    void participate(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
-        long request = begin(namespace);
-        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
-            checkLatest(namespace, request);
-            boolean untracked = evaluation
-                    .snapshot()
-                    .find(namespace)
-                    .filter(found -> found.uuid().equals(uuid))
-                    .filter(found -> found.ownership().isEmpty())
-                    .isPresent();
-            if (untracked) {
-                evaluation.setOwnership(namespace, Optional.of(blocked(key)));
-            }
-            return null;
-        });
-    }
+/** Blocks the writers of an empty collection that is about to get chunks here, unless it is already tracked here. */
+void participate(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
+long request = begin(namespace);
+placements.joinDdl(new Holder.Ddl(namespace, uuid, key), _ -> checkLatest(namespace, request), operation);
+}
 
-    private void lift(Namespace namespace, long request, Operation operation) {
-        atomicWrite.run(List.of(), List.of(namespace), operation, evaluation -> {
-            checkLatest(namespace, request); // what is blocked now is blocked for another one
-            if (evaluation.ownership(namespace).filter(Ownership::isPrepared).isPresent()) {
-                evaluation.setOwnership(namespace, Optional.empty());
-            }
-            return null;
-        });
-    }
-
-    /**
+/**
      * Takes a name for a collection that is to get it: an empty collection stands there, and whoever writes to it waits.
      *
      * @param uuid of the empty collection; asking again with the same one changes nothing
@@ -340,7 +277,7 @@ public final class CollectionPreparation {
     void reserve(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
         long unused = begin(namespace);
         CollectionWriter.Definition empty = new CollectionWriter.Definition(
-                Optional.of(uuid), new BsonDocument(), List.of(), Optional.of(reserved(key)));
+                Optional.of(uuid), new BsonDocument(), List.of(), Optional.of(Ownerships.reserved(key)));
         try {
             boolean ignored = unseenCollections.create(namespace, empty, operation);
         } catch (CommandException other) {

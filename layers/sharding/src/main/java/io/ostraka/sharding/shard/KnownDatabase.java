@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.sharding.placement.Departures;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonDocument;
@@ -30,3 +31,4 @@ record KnownDatabase(BsonDocument version, Set<String> tracked, long configTime,
         return version.getInt32("lastMod").getValue() > 1;
     }
 }
+

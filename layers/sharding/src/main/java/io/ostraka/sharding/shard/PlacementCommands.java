@@ -3,6 +3,8 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_DONORS;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_RECIPIENTS;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
@@ -21,7 +23,10 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.placement.Leftover;
+import io.ostraka.sharding.placement.LocalPlacement;
+import io.ostraka.sharding.placement.LocalPlacements;
+import io.ostraka.sharding.placement.Ownerships;
 import io.ostraka.sharding.protocol.DdlReplies.CheckKeyIndexReply;
 import io.ostraka.sharding.protocol.DdlReplies.UntrackedReply;
 import io.ostraka.sharding.protocol.DdlRequests.CreateCollectionRequest;
@@ -42,6 +47,7 @@ import io.ostraka.sharding.protocol.MigrationReplies.CleanUpReply;
 import io.ostraka.sharding.protocol.Replies.JoinReply;
 import io.ostraka.sharding.protocol.ShardingOption;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
+import io.ostraka.sharding.state.StoredRows;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -85,7 +91,8 @@ public final class PlacementCommands {
     private final IndexWriter unseenIndexes;
     private final AtomicWrite atomicWrite;
     private final Transactions transactions;
-    private final PlacementRefresher refresher;
+    private final LocalPlacements placements;
+private final PlacementRefresher refresher;
     private final ShardGuard guard;
     private final Identities identities;
     private final RangeDeleter deleter;
@@ -107,7 +114,7 @@ public final class PlacementCommands {
             IndexWriter unseenIndexes,
             AtomicWrite atomicWrite,
             Transactions transactions,
-            PlacementRefresher refresher,
+            LocalPlacements placements, PlacementRefresher refresher,
             ShardGuard guard,
             Identities identities,
             RangeDeleter deleter,
@@ -120,7 +127,7 @@ public final class PlacementCommands {
         this.transactions = transactions;
         this.deleter = deleter;
         this.preparation = preparation;
-        this.refresher = refresher;
+        this.placements = placements; this.refresher = refresher;
         this.guard = guard;
         this.identities = identities;
     }
@@ -252,7 +259,7 @@ public final class PlacementCommands {
                 .find(request.namespace())
                 .map(CollectionEntry::uuid)
                 .filter(uuid -> !uuid.equals(request.uuid()));
-        if (other.isPresent() && !dropUnused(request.namespace(), other.get(), true, operation)) {
+        if (other.isPresent() && !placements.dropLeftover(request.namespace(), other.get(), Leftover.NAME_NEEDED_BY_DDL, operation)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Shard '%s' already has a different collection named '%s' that is in use",
                     identities.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG), request.namespace());
@@ -264,7 +271,7 @@ public final class PlacementCommands {
                 Optional.of(request.uuid()),
                 request.options(),
                 indexes,
-                request.key().map(CollectionPreparation::blocked));
+                request.key().map(Ownerships::preparing));
         boolean made = unseenCollections.createAlike(request.namespace(), definition, request.key(), operation);
         if (!made && !indexes.isEmpty()) {
             // Left from a time when all of it was given away: the collection may have got indexes since.
@@ -288,7 +295,7 @@ public final class PlacementCommands {
         if (request.release()) {
             preparation.end(request.namespace());
         }
-        KnownPlacement ignored = request.release()
+        var _ = request.release()
                 ? refresher.refreshAndRelease(request.namespace(), operation)
                 : refresher.refresh(request.namespace(), operation);
         return new BsonDocument();
@@ -319,7 +326,7 @@ public final class PlacementCommands {
     private BsonDocument rename(RenameCollectionRequest request, Operation operation) {
         Namespace to = request.to();
         if (!isHere(request.namespace(), request.uuid()) && !isHere(to, request.uuid())) {
-            Departures.record(atomicWrite, to.toString(), operation);
+            placements.recordDeparture(to.toString(), operation);
         }
         if (isHere(request.namespace(), request.uuid())) {
             if (request.hold()) {
@@ -345,9 +352,7 @@ public final class PlacementCommands {
         }
         boolean hasName = refresher
                 .refreshAndRelease(to, operation)
-                .table()
-                .filter(table -> table.head().uuid().equals(request.uuid()))
-                .isPresent();
+                .tracks(request.uuid());
         if (hasName && other.isPresent()) {
             // A target that was not sharded, on a shard that has nothing of the collection which takes its place.
             boolean ignored = unseenCollections.drop(to, other.get(), operation);
@@ -371,8 +376,8 @@ public final class PlacementCommands {
         for (CollectionEntry entry : snapshots.catalog().ofDatabase(database)) {
             refresher.forget(entry.namespace());
         }
-        guard.forget(database);
-        Departures.record(atomicWrite, database, operation);
+        guard.databases().forget(database);
+        placements.recordDeparture(database, operation);
         if (writer(request.unseen()).dropDatabaseIf(database, stillDropped, operation) && !request.unseen()) {
             collectionWriter.databaseDropped(database, operation);
         }
@@ -381,10 +386,10 @@ public final class PlacementCommands {
 
     private BsonDocument leave(LeaveDatabaseRequest request, Operation operation) {
         if (request.version().isPresent()) {
-            guard.leave(request.database(), request.version().get());
+            guard.databases().close(request.database(), request.version().get());
         } else {
-            guard.forget(request.database());
-            Departures.record(atomicWrite, request.database(), operation);
+            guard.databases().forget(request.database());
+            placements.recordDeparture(request.database(), operation);
         }
         collectionWriter.awaitCreations(request.database(), operation);
         return new BsonDocument();
@@ -402,82 +407,35 @@ public final class PlacementCommands {
             if (entry.ownership().isPresent()
                     && !request.tracked().contains(entry.namespace().toString())) {
                 // It was tracked, and who should have told this shard that it is no more may be gone.
-                KnownPlacement unused = refresher.refresh(entry.namespace(), operation);
+                var _ = refresher.refresh(entry.namespace(), operation);
             }
         }
-        List<CollectionEntry> entries = List.copyOf(snapshots.catalog().ofDatabase(request.database()));
-        return new UntrackedReply(
-                        entries.stream()
-                                .filter(entry -> !entry.isView() && isUntracked(entry))
-                                .map(entry ->
-                                        new UntrackedReply.Entry(entry.namespace(), entry.uuid(), new BsonDocument()))
-                                .toList(),
-                        entries.stream()
-                                .filter(CollectionEntry::isView)
-                                .map(entry ->
-                                        new UntrackedReply.Entry(entry.namespace(), entry.uuid(), entry.options()))
-                                .toList())
-                .toBson();
-    }
+        try (Snapshot snapshot = snapshots.open()) {
+List<CollectionEntry> entries = snapshot.catalog().ofDatabase(request.database());
+return new UntrackedReply(
+  entries.stream().filter(entry -> !entry.isView() && isUntracked(LocalPlacement.of(snapshot, entry)))
+    .map(entry -> new UntrackedReply.Entry(entry.namespace(), entry.uuid(), new BsonDocument())).toList(),
+  entries.stream().filter(CollectionEntry::isView)
+    .map(entry -> new UntrackedReply.Entry(entry.namespace(), entry.uuid(), entry.options())).toList()).toBson();
+}
+}
 
-    /** One that is about to be sharded is not yet, and may never be. */
-    private static boolean isUntracked(CollectionEntry entry) {
-        return !ReshardPlan.isCopy(entry.namespace())
-                && entry.ownership()
-                        .filter(owned -> !owned.isPrepared() || CollectionPreparation.isReserved(owned))
-                        .isEmpty();
-    }
+/** A collection that is being prepared is not tracked yet, and may never be. */
+private static boolean isUntracked(LocalPlacement state) {
+return state instanceof LocalPlacement.Untracked || state instanceof LocalPlacement.Preparing;
+}
 
-    /**
-     * Drops a collection whose documents were all given away and cleaned up. One that holds something stays, and so does an empty
-     * one that is this shard's to write, or another one of the name.
-     */
-    private BsonDocument dropEmptied(Namespace namespace, UUID uuid, Operation operation) {
-        boolean unused = dropUnused(namespace, uuid, false, operation);
-        refresher.forget(namespace);
-        return new BsonDocument();
-    }
+private BsonDocument dropEmptied(Namespace namespace, UUID uuid, Operation operation) {
+var _ = placements.dropLeftover(namespace, uuid, Leftover.EMPTIED, operation);
+refresher.forget(namespace);
+return new BsonDocument();
+}
 
-    /**
-     * Drops a collection that has no documents and that this shard does not own.
-     *
-     * @param prepared whether also one that a change has prepared, or kept the name of: only for who knows that the change is over
-     * @return false if it is still here
-     */
-    private boolean dropUnused(Namespace namespace, UUID uuid, boolean prepared, Operation operation) {
-        return dropUnowned(namespace, uuid, prepared, false, operation);
-    }
-
-    /** Like {@link #dropUnused}, but {@code withOrphans} also drops a collection that stores orphaned documents. */
-    private boolean dropUnowned(
-            Namespace namespace, UUID uuid, boolean prepared, boolean withOrphans, Operation operation) {
-        Departures.record(atomicWrite, namespace.toString(), operation);
-        return atomicWrite.run(List.of(namespace), List.of(), operation, evaluation -> {
-            Optional<CollectionEntry> found = evaluation
-                    .snapshot()
-                    .find(namespace)
-                    .filter(entry -> entry.uuid().equals(uuid));
-            boolean used = found.filter(entry -> ReshardPlan.isCopy(namespace)
-                            || (!withOrphans
-                                    && evaluation.snapshot().totals(entry).documents() > 0)
-                            || entry.ownership()
-                                    .filter(owned -> owned.isPrepared()
-                                            ? !prepared
-                                            : !owned.owned().isEmpty())
-                                    .isPresent())
-                    .isPresent();
-            if (found.isPresent() && !used) {
-                evaluation.drop(namespace);
-            }
-            return !used;
-        });
-    }
-
-    private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
+private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
         long ranges = deleter.finishDrain(_ -> {});
         try (Snapshot snapshot = snapshots.open()) {
-            int reshardings = StoredRows.all(snapshot, ReshardRows.DONORS).size()
-                    + StoredRows.all(snapshot, ReshardRows.RECIPIENTS).size();
+            int reshardings = RESHARD_DONORS.all(snapshot).size()
+                    + RESHARD_RECIPIENTS.all(snapshot).size();
             return new CleanUpReply(
                             ranges,
                             transactions
@@ -495,8 +453,8 @@ public final class PlacementCommands {
             for (CollectionEntry entry : snapshots.catalog().all()) {
                 if (!List.of("admin", "config", "local")
                         .contains(entry.namespace().database())) {
-                    var _ = dropUnowned(
-                            entry.namespace(), entry.uuid(), false, onlyOrphans.contains(entry.uuid()), operation);
+                    Leftover reason = onlyOrphans.contains(entry.uuid()) ? Leftover.RETAINED_ORPHANS : Leftover.EMPTIED;
+var _ = placements.dropLeftover(entry.namespace(), entry.uuid(), reason, operation);
                     refresher.forget(entry.namespace());
                 }
             }

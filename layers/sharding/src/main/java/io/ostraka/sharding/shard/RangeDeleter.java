@@ -1,5 +1,8 @@
 package io.ostraka.sharding.shard;
 
+import static io.ostraka.sharding.state.StateCollection.MIGRATION_RECIPIENTS;
+import static io.ostraka.sharding.state.StateCollection.RANGE_DELETIONS;
+
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
@@ -24,6 +27,9 @@ import io.ostraka.node.migration.OrphanScan;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.sharding.state.MigratedRange;
+import io.ostraka.sharding.state.MigrationRecipientDocument;
+import io.ostraka.sharding.state.RangeDeletionTask;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.storage.StorageFailure;
@@ -41,7 +47,6 @@ import java.util.function.LongFunction;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
-import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -80,7 +85,7 @@ public final class RangeDeleter {
     private final ReentrantLock cleaning = new ReentrantLock();
 
     /** The tasks whose damage has been logged. Guarded by {@link #cleaning}. */
-    private final Set<BsonDocument> damaged = new HashSet<>();
+    private final Set<RangeDeletionTask> damaged = new HashSet<>();
 
     public RangeDeleter(
             Snapshots snapshots,
@@ -123,15 +128,15 @@ public final class RangeDeleter {
 
     private void round() {
         long historyStart = historyStart();
-        for (BsonDocument row : rows()) {
-            if (row.getDateTime("notBefore").getValue() <= clock.wallMillis()
-                    && !RetainedOrphans.areNeeded(row, historyStart)) {
+        for (RangeDeletionTask row : rows()) {
+            if (row.notBeforeMillis() <= clock.wallMillis()
+                    && !row.isRetainedBy(historyStart)) {
                 try {
                     clean(row, true);
                 } catch (CommandException notNow) {
                     lifetime.checkNotCanceled();
                     // The other ranges do not wait for this one.
-                    LOG.debug("{} is cleaned up later: {}", MoveRows.range(row), notNow.getMessage());
+                    LOG.debug("{} is cleaned up later: {}", row.range(), notNow.getMessage());
                 }
             }
         }
@@ -143,24 +148,18 @@ public final class RangeDeleter {
         }
     }
 
-    private List<BsonDocument> rows() {
-        try (Snapshot snapshot = snapshots.open()) {
-            return StoredRows.all(snapshot, MoveRows.RANGE_DELETIONS);
-        }
-    }
+    private List<RangeDeletionTask> rows() {
+return RANGE_DELETIONS.all(snapshots);
+}
 
-    private Operation operation() {
+private Operation operation() {
         return lifetime.task("rangeDeletion", Deadline.in(clock, CALL_MILLIS));
     }
 
-    /** Notes that what came for a plan is to be cleaned up at once. */
-    public void schedule(UUID plan, Namespace namespace, UUID collection, KeyRange range) {
-        BsonDocument row = MoveRows.rangeDeletion(MoveRows.of(plan, namespace, collection, range), clock.wallMillis());
-        atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
-            evaluation.put(MoveRows.RANGE_DELETIONS, row);
-            return null;
-        });
-        task.wake();
+    /** Schedules the immediate deletion of the documents that an aborted migration has copied here. */
+public void schedule(MigratedRange aborted) {
+RANGE_DELETIONS.put(atomicWrite, new RangeDeletionTask(aborted, Optional.empty(), clock.wallMillis(), Optional.empty()), operation());
+task.wake();
     }
 
     /** How many ranges are to be cleaned up, for {@code serverStatus}. */
@@ -174,8 +173,8 @@ public final class RangeDeleter {
      * @return ranges there that are still not clean, because somebody held documents in them
      */
     public long finish(UUID collection, KeyRange range) {
-        Predicate<BsonDocument> meant = row ->
-                MoveRows.uuid(row).equals(collection) && MoveRows.range(row).overlaps(range);
+        Predicate<RangeDeletionTask> meant = row ->
+                row.migration().overlaps(collection, range);
         rows().stream().filter(meant).forEach(this::cleanNow);
         return rows().stream().filter(meant).count();
     }
@@ -184,7 +183,7 @@ public final class RangeDeleter {
     public long finish(Namespace namespace) {
         // By its identity: it may have had another name when the ranges were given away.
         Optional<UUID> collection = snapshots.catalog().find(namespace).map(CollectionEntry::uuid);
-        Predicate<BsonDocument> meant = row -> collection.equals(Optional.of(MoveRows.uuid(row)));
+        Predicate<RangeDeletionTask> meant = row -> collection.equals(Optional.of(row.collection()));
         rows().stream().filter(meant).forEach(this::cleanNow);
         return rows().stream().filter(meant).count();
     }
@@ -211,10 +210,10 @@ public final class RangeDeleter {
             long historyStart = historyStart();
             rows().stream()
                     .filter(row ->
-                            !matching.contains(MoveRows.uuid(row)) && !RetainedOrphans.areNeeded(row, historyStart))
+                            !matching.contains(row.collection()) && !row.isRetainedBy(historyStart))
                     .forEach(this::cleanNow);
             Set<UUID> rest = wholeCollections();
-            Predicate<BsonDocument> meant = row -> !rest.contains(MoveRows.uuid(row));
+            Predicate<RangeDeletionTask> meant = row -> !rest.contains(row.collection());
             rows().stream().filter(meant).forEach(this::cleanNow);
             withRest.accept(rest);
             return rows().stream().filter(meant).count();
@@ -229,7 +228,7 @@ public final class RangeDeleter {
         }
     }
 
-    private void cleanNow(BsonDocument row) {
+    private void cleanNow(RangeDeletionTask row) {
         clean(row, false);
     }
 
@@ -238,7 +237,7 @@ public final class RangeDeleter {
      *
      * @param restful whether nobody waits for it, so that it makes room for clients
      */
-    private void clean(BsonDocument row, boolean restful) {
+    private void clean(RangeDeletionTask row, boolean restful) {
         cleaning.lock();
         try {
             if (new Pass(row, restful).run()) {
@@ -250,11 +249,11 @@ public final class RangeDeleter {
                         LOG.atWarn(),
                         20_001_092,
                         "Range deletion on {namespace} failed and will be retried: {reason}",
-                        MoveRows.namespace(row),
+                        row.migration().namespace(),
                         e.getMessage());
             }
             throw ErrorCode.ORPHANED_RANGE_CLEAN_UP_FAILED.because(
-                    "Cannot delete the orphaned documents of '%s': %s", MoveRows.namespace(row), e.getMessage());
+                    "Cannot delete the orphaned documents of '%s': %s", row.migration().namespace(), e.getMessage());
         } finally {
             cleaning.unlock();
         }
@@ -262,17 +261,17 @@ public final class RangeDeleter {
 
     /** One attempt at a task. Unless clients are slowed, the next batch is read while one commits. */
     private final class Pass {
-        private final BsonDocument task;
+        private final RangeDeletionTask task;
         private final KeyRange range;
         private final boolean throttled;
         private final Optional<Long> horizon;
         private OrphanDeleter.Deletion inFlight = NO_DELETION;
         private boolean skipped;
 
-        Pass(BsonDocument task, boolean throttled) {
+        Pass(RangeDeletionTask task, boolean throttled) {
             this.task = task;
             this.throttled = throttled;
-            range = MoveRows.range(task);
+            range = task.range();
             horizon = purgeHorizon(task);
         }
 
@@ -284,7 +283,7 @@ public final class RangeDeleter {
         }
 
         private void purgeSpan(long time) {
-            Optional<CollectionEntry> collection = snapshots.catalog().find(MoveRows.uuid(task));
+            Optional<CollectionEntry> collection = snapshots.catalog().find(task.collection());
             Optional<RecordSpan> span = collection
                     .flatMap(CollectionEntry::ownership)
                     .flatMap(owned -> RecordSpan.within(collection.get(), owned.key(), range));
@@ -365,19 +364,19 @@ public final class RangeDeleter {
      * Returns the earliest time at which the range was already abandoned, if no read before it has to succeed. That is the start of
      * the snapshot history or, for a task that an operation has brought forward, of its expendable part.
      */
-    private Optional<Long> purgeHorizon(BsonDocument task) {
+    private Optional<Long> purgeHorizon(RangeDeletionTask task) {
         if (!orphans.canPurge()) {
             return Optional.empty();
         }
         long start = historyStart();
         List<Long> times =
-                RetainedOrphans.areNeeded(task, start) ? expendableBefore.apply(clock.wallMillis()) : List.of(start);
+                task.isRetainedBy(start) ? expendableBefore.apply(clock.wallMillis()) : List.of(start);
         return times.stream()
-                .filter(time -> !RetainedOrphans.areNeeded(task, time) && wasAbandoned(task, time))
+                .filter(time -> !task.isRetainedBy(time) && wasAbandoned(task, time))
                 .findFirst();
     }
 
-    private boolean wasAbandoned(BsonDocument task, long time) {
+    private boolean wasAbandoned(RangeDeletionTask task, long time) {
         try (Snapshot past = snapshots.at(time).orElse(null)) {
             return past != null && isAbandoned(past, task);
         } catch (CommandException e) {
@@ -389,12 +388,12 @@ public final class RangeDeleter {
     }
 
     /** Whether nothing can write to a task's range. No migration brings it back before the task has finished. */
-    private static boolean isAbandoned(Snapshot snapshot, BsonDocument task) {
+    private static boolean isAbandoned(Snapshot snapshot, RangeDeletionTask task) {
         return isMeant(snapshot, task)
                 && snapshot.catalog()
-                        .find(MoveRows.uuid(task))
+                        .find(task.collection())
                         .flatMap(CollectionEntry::ownership)
-                        .filter(ownership -> !ownership.owned().overlaps(MoveRows.range(task)))
+                        .filter(ownership -> !ownership.owned().overlaps(task.range()))
                         .isPresent();
     }
 
@@ -417,21 +416,17 @@ public final class RangeDeleter {
      * Whether the row is stored and no documents come into its range: those are unowned too, until the move that brings them is
      * decided.
      */
-    private static boolean isMeant(Snapshot snapshot, BsonDocument row) {
-        return StoredRows.get(snapshot, MoveRows.RANGE_DELETIONS, row.get("_id"))
-                        .isPresent()
-                && StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
-                        .noneMatch(receipt -> MoveRows.uuid(receipt).equals(MoveRows.uuid(row))
-                                && MoveRows.range(receipt).overlaps(MoveRows.range(row)));
-    }
+    private static boolean isMeant(Snapshot snapshot, RangeDeletionTask row) {
+        return RANGE_DELETIONS.find(snapshot, row.id()).isPresent() && MIGRATION_RECIPIENTS.all(snapshot).stream().noneMatch(recipient -> recipient.migration().overlaps(row.collection(), row.range()));
+}
 
-    /** The next documents to delete, and where to go on; no place to go on from when the range is done. */
-    private Batch batch(BsonDocument row, Optional<byte[]> after) {
+/** The next documents to delete, and where to go on; no place to go on from when the range is done. */
+    private Batch batch(RangeDeletionTask row, Optional<byte[]> after) {
         try (Snapshot snapshot = snapshots.open()) {
             if (!isMeant(snapshot, row)) {
                 return Batch.OVER;
             }
-            Optional<CollectionEntry> entry = snapshot.catalog().find(MoveRows.uuid(row));
+            Optional<CollectionEntry> entry = snapshot.catalog().find(row.collection());
             Optional<Ownership> ownership = entry.flatMap(CollectionEntry::ownership);
 
             if (ownership.isEmpty()) {
@@ -440,7 +435,7 @@ public final class RangeDeleter {
             List<RecordId> ids = new ArrayList<>();
 
             List<byte[]> entries = new ArrayList<>();
-            KeyRange range = MoveRows.range(row);
+            KeyRange range = row.range();
             ShardKey key = ownership.get().key();
             boolean allOrphans = ShardKeyIndex.choose(entry.get(), key).isPresent()
                     && !ownership.get().owned().overlaps(range);
@@ -502,13 +497,11 @@ public final class RangeDeleter {
 
     /** Returns the ranges whose orphans an incoming migration or a range deletion accounts for. */
     public static Stream<KeyRange> trackedRanges(Snapshot snapshot, UUID collection) {
-        return Stream.of(MoveRows.RECEIPTS, MoveRows.RANGE_DELETIONS)
-                .flatMap(tasks -> StoredRows.all(snapshot, tasks).stream())
-                .filter(row -> MoveRows.uuid(row).equals(collection))
-                .map(MoveRows::range);
-    }
+        return Stream.concat(MIGRATION_RECIPIENTS.all(snapshot).stream().map(MigrationRecipientDocument::migration), RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::migration))
+.filter(migration -> migration.isOf(collection)).map(MigratedRange::range);
+}
 
-    /** Returns a number of documents that rarely exceeds the size of one deletion. */
+/** Returns a number of documents that rarely exceeds the size of one deletion. */
     private int batchSize(Totals totals) {
         long mean = Math.max(1, totals.bytes() / Math.max(1, totals.documents()));
         int own = background.isYielding() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
@@ -524,12 +517,9 @@ public final class RangeDeleter {
         return deleted == deletion.examined();
     }
 
-    private void forget(BsonDocument row) {
+    private void forget(RangeDeletionTask row) {
         damaged.remove(row);
-        atomicWrite.run(List.of(MoveRows.RANGE_DELETIONS), List.of(), operation(), evaluation -> {
-            boolean ignored = evaluation.delete(MoveRows.RANGE_DELETIONS, row.get("_id"));
-            return null;
-        });
-        LOG.debug("cleaned up {} of {}", MoveRows.range(row), MoveRows.namespace(row));
+        RANGE_DELETIONS.delete(atomicWrite, row.id(), operation());
+LOG.debug("cleaned up {} of {}", row.range(), row.migration().namespace());
     }
 }

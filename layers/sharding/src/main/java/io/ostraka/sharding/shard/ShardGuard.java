@@ -3,7 +3,9 @@ package io.ostraka.sharding.shard;
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
+import static io.ostraka.sharding.state.StateCollection.RESHARD_DONORS;
 
+import io.ostraka.command.request.cluster.RoutingReply;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.command.spec.CrudSpecs;
@@ -26,15 +28,16 @@ import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.sharding.placement.Departures;
+import io.ostraka.sharding.placement.Ownerships;
+import io.ostraka.sharding.state.StateCollection;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
@@ -76,23 +79,13 @@ public final class ShardGuard implements PlacementGuard {
             placement.ownership().map(each -> each.owned().asList().size()).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
-    private final Map<String, KnownDatabase> databases = new ConcurrentHashMap<>();
+    private final DatabaseCache databases = new DatabaseCache();
 
     private final SharedCall<String, KnownDatabase> databaseRefreshes = new SharedCall<>();
     private final SharedCall<String, Boolean> databaseChecks = new SharedCall<>();
 
     /** The next such check makes the router refresh instead, because its deadlines may never allow a check to finish. */
     private final Set<Namespace> failedRouterChecks = ConcurrentHashMap.newKeySet();
-    /**
-     * Databases that are about to have another primary, by version. No collection is made in them, and the config servers are asked
-     * for each request: they know when it is over, also if whoever closed the database is gone.
-     */
-    private final Map<String, BsonDocument> closed = new ConcurrentHashMap<>();
-    /** For changes of both. */
-    private final ReentrantLock lock = new ReentrantLock();
-    /** Grows whenever a database is forgotten: what the config servers said before is not kept. */
-    private long forgotten;
-
     /** @param ofConfigServer whether the member is a config server, which may be a shard as well */
     public ShardGuard(boolean ofConfigServer) {
         this.ofConfigServer = ofConfigServer;
@@ -108,12 +101,9 @@ public final class ShardGuard implements PlacementGuard {
      * to lead: what it remembers is of the time before.
      */
     public void open(Parts opened) {
-        change(() -> {
-            parts = opened;
-            databases.clear();
-            closed.clear();
-        });
-        first.complete(opened);
+        parts = opened;
+databases.clear();
+first.complete(opened);
     }
 
     private Parts parts() {
@@ -121,49 +111,11 @@ public final class ShardGuard implements PlacementGuard {
         return now != null ? now : first.join();
     }
 
-    /** The version under which requests for a database are taken, if one was asked for. */
-    Optional<BsonDocument> known(String database) {
-        return Optional.ofNullable(databases.get(database)).map(KnownDatabase::version);
-    }
+    public DatabaseCache databases() {
+return databases;
+}
 
-    /** Databases whose version is known. */
-    public int databases() {
-        return databases.size();
-    }
-
-    /**
-     * Forgets a database: it was dropped, or has another primary now. No collection is made in it any more by requests that were
-     * let in before; those that are being made hold their locks.
-     */
-    public void forget(String database) {
-        change(() -> {
-            databases.remove(database);
-            closed.remove(database);
-        });
-    }
-
-    /**
-     * A database is about to get another primary: until it is forgotten, who wants to make a collection in it is told to ask again, and
-     * whether it still has this version is asked for each time.
-     */
-    public void leave(String database, BsonDocument version) {
-        change(() -> {
-            closed.put(database, version);
-            databases.remove(database);
-        });
-    }
-
-    private void change(Runnable change) {
-        lock.lock();
-        try {
-            forgotten++;
-            change.run();
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    @Override
+@Override
     public void arrive(Operation operation, Namespace namespace) {
         Optional<RawDocument> version = operation.options().shardVersion();
         if (version.isPresent()) {
@@ -206,7 +158,7 @@ public final class ShardGuard implements PlacementGuard {
         operation.options().databaseVersion().ifPresent(sent -> {
             checkNotForgotten(namespace.database(), sent.toBson());
             // movePrimary has already copied the views.
-            if (collection.map(CollectionEntry::isView).orElse(true) && closed.containsKey(namespace.database())) {
+            if (collection.map(CollectionEntry::isView).orElse(true) && databases.closedVersion(namespace.database()).isPresent()) {
                 throw staleDatabase(namespace.database(), sent.toBson(), Optional.of(sent.toBson()));
             }
         });
@@ -236,7 +188,7 @@ public final class ShardGuard implements PlacementGuard {
         boolean leaving = !from.database().equals(to.database())
                 && reply.getBoolean("closed", BsonBoolean.FALSE).getValue();
         if (leaving
-                || !isPrimaryShard(reply.getDocument("database", new BsonDocument()))
+                || versionIfPrimaryShard(RoutingReply.Database.in(reply)).isEmpty()
                 || reply.getDocument("collections").containsKey(to.collection())) {
             throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Cannot rename %s to %s: the target or its database was moved, sharded or dropped. Retry the operation.",
@@ -244,33 +196,27 @@ public final class ShardGuard implements PlacementGuard {
         }
     }
 
-    private boolean isPrimaryShard(BsonDocument database) {
-        return parts().identity()
-                .get()
-                .filter(identity -> new BsonString(identity.shard().name()).equals(database.get("primary")))
-                .isPresent();
-    }
+    /** Returns a database's version if this shard is its primary. */
+private Optional<BsonDocument> versionIfPrimaryShard(Optional<RoutingReply.Database> database) {
+Optional<ShardId> self = parts().identity().get().map(ShardIdentity::shard);
+return database.filter(found -> self.equals(Optional.of(found.primary()))).map(RoutingReply.Database::version);
+}
 
-    /** Asked with the collection locked, of a request whose version was right when it came. */
+/** Asked with the collection locked, of a request whose version was right when it came. */
     private void checkNotForgotten(String database, BsonDocument received) {
-        if (!known(database).equals(Optional.of(received)) && !received.equals(closed.get(database))) {
+        if (!databases.version(database).equals(Optional.of(received)) && !databases.closedVersion(database).equals(Optional.of(received))) {
             throw staleDatabase(database, received, Optional.empty());
         }
     }
 
     /** The copy has the options and indexes of when it was begun. */
     private void refuseWhileResharded(Namespace namespace) {
-        try (Snapshot snapshot = parts().snapshots().open()) {
-            boolean is = StoredRows.all(snapshot, ReshardRows.DONORS).stream()
-                    .anyMatch(row -> MoveRows.namespace(row).equals(namespace));
-            if (is) {
-                throw RESHARD_COLLECTION_IN_PROGRESS.because(
-                        "Cannot change the options or indexes of '%s' while it is being resharded", namespace);
-            }
-        }
-    }
+        if (RESHARD_DONORS.all(parts().snapshots()).stream().anyMatch(donor -> donor.namespace().equals(namespace))) {
+throw RESHARD_COLLECTION_IN_PROGRESS.because("Cannot change the options or indexes of '%s' while it is being resharded", namespace);
+}
+}
 
-    @Override
+@Override
     public void wrote(CollectionEntry collection, byte[] shardKey, int bytes) {
         parts().splitter().wrote(collection.namespace(), shardKey, bytes);
     }
@@ -303,7 +249,7 @@ public final class ShardGuard implements PlacementGuard {
         return catalog.find(namespace).isEmpty()
                 && parts().refresher()
                         .known(namespace)
-                        .flatMap(KnownPlacement::table)
+                        .flatMap(RoutingReply::table)
                         .flatMap(table -> catalog.find(table.head().uuid()))
                         .filter(entry -> !ReshardPlan.isCopy(entry.namespace()))
                         .isPresent();
@@ -322,7 +268,7 @@ public final class ShardGuard implements PlacementGuard {
             forgetIfDeparted(operation, new Namespace(name, collection.get()), received.get());
         }
         String namespace = collection.map(each -> name + "." + each).orElse(name);
-        KnownDatabase database = databases.get(name);
+        KnownDatabase database = databases.find(name).orElse(null);
         // Departures only accumulate, so this view has all those of the caller's snapshot.
         try (Snapshot snapshot = parts().snapshots().open()) {
             if (database == null
@@ -358,11 +304,11 @@ public final class ShardGuard implements PlacementGuard {
                     .call(
                             new GetRoutingRequest(namespace, Optional.empty()).toBson(),
                             operation.deadline().atMost(RECHECK_TIMEOUT_MILLIS));
-            BsonDocument database = reply.getDocument("database", new BsonDocument());
-            if (reply.getBoolean("tracked").getValue() || !databaseVersion.equals(database.get("version"))) {
-                forget(namespace.database());
-            }
-        } catch (CommandException e) {
+            RoutingReply routing = RoutingReply.parse(namespace, reply, Optional.empty());
+if (routing.table().isPresent() || !routing.database().map(RoutingReply.Database::version).equals(Optional.of(databaseVersion))) {
+databases.forget(namespace.database());
+}
+} catch (CommandException e) {
             operation.checkAlive();
             if (e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
                 throw e;
@@ -393,7 +339,7 @@ public final class ShardGuard implements PlacementGuard {
             failedRouterChecks.add(namespace);
             throw error;
         }
-        PlacementVersion current = KnownPlacement.of(namespace, reply, Optional.empty())
+        PlacementVersion current = RoutingReply.parse(namespace, reply, Optional.empty())
                 .table()
                 .map(table ->
                         table.versionOf(parts().identity().get().orElseThrow().shard()))
@@ -432,7 +378,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** The version of a collection that is not here: what is known of it, if it is tracked. */
     private PlacementVersion elsewhere(Namespace namespace) {
-        Optional<RoutingTable> table = parts().refresher().known(namespace).flatMap(KnownPlacement::table);
+        Optional<RoutingTable> table = parts().refresher().known(namespace).flatMap(RoutingReply::table);
         Optional<ShardId> shard = parts().identity().get().map(ShardIdentity::shard);
         return table.isPresent() && shard.isPresent() ? table.get().versionOf(shard.get()) : PlacementVersion.UNTRACKED;
     }
@@ -465,21 +411,21 @@ public final class ShardGuard implements PlacementGuard {
                 .find(namespace)
                 .filter(entry -> entry.ownership().isEmpty())
                 .isPresent();
-        return !closed.containsKey(database)
+        return databases.closedVersion(database).isEmpty()
                 && isHere.getAsBoolean()
                 && parts().config()
                         .askSecondaryIfNoPrimary(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation)
-                        .filter(reply -> !reply.getBoolean("tracked").getValue())
-                        .map(reply -> reply.getDocument("database", new BsonDocument()))
-                        .filter(row -> isPrimaryShard(row) && received.equals(row.get("version")))
-                        .isPresent()
-                && isHere.getAsBoolean();
+                        .map(reply -> RoutingReply.parse(namespace, reply, Optional.empty()))
+.filter(routing -> routing.table().isEmpty())
+.flatMap(routing -> versionIfPrimaryShard(routing.database()))
+.equals(Optional.of(received))
+&& isHere.getAsBoolean();
     }
 
     /** Throws StaleDbVersion for a wrong version. Returns false if only a config secondary has confirmed it. */
     private boolean checkDatabase(Operation operation, Namespace namespace, BsonDocument received) {
         String database = namespace.database();
-        return known(database).equals(Optional.of(received))
+        return databases.version(database).equals(Optional.of(received))
                 || databaseChecks.runUnshared(database, operation, loading -> {
                     if (servesWithoutConfigPrimary(loading, namespace, received)) {
                         return false;
@@ -501,58 +447,33 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     private KnownDatabase loadDatabase(Operation operation, String database, BsonDocument received) {
-        long before = forgotten();
-        long term;
+return databases.load(database, () -> confirmDatabase(operation, database, received));
+}
+
+/** Throws StaleDbVersion unless the config servers list this shard as the primary, with the version of the request. */
+private DatabaseCache.Loaded confirmDatabase(Operation operation, String database, BsonDocument received) {
+long term;
         long departures;
         try (Snapshot snapshot = parts().snapshots().open()) {
             term = snapshot.position().term();
             departures = Departures.latest(snapshot);
         }
         BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
-        BsonDocument row = reply.getDocument("database", new BsonDocument());
-        if (!isPrimaryShard(row) || !received.equals(row.getDocument("version"))) {
-            databases.remove(database);
-            throw staleDatabase(database, received, Optional.ofNullable(row.getDocument("version", null)));
-        }
-        KnownDatabase known = new KnownDatabase(
+        Optional<RoutingReply.Database> listed = RoutingReply.Database.in(reply);
+if (!versionIfPrimaryShard(listed).equals(Optional.of(received))) {
+databases.evict(database);
+throw staleDatabase(database, received, listed.map(RoutingReply.Database::version));
+}
+KnownDatabase known = new KnownDatabase(
                 received,
                 Set.copyOf(reply.getDocument("collections").keySet()),
                 reply.getTimestamp("operationTime").getValue(),
                 term,
                 departures);
-        learn(database, known, reply.getBoolean("closed", BsonBoolean.FALSE).getValue(), before);
-        return known;
-    }
+        return new DatabaseCache.Loaded(known, reply.getBoolean("closed", BsonBoolean.FALSE).getValue());
+}
 
-    private long forgotten() {
-        lock.lock();
-        try {
-            return forgotten;
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    /** @param before how many databases had been forgotten when the config servers were asked */
-    private void learn(String database, KnownDatabase known, boolean isClosed, long before) {
-        lock.lock();
-        try {
-            if (forgotten != before) {
-                return;
-            }
-            if (isClosed) {
-                closed.put(database, known.version());
-                databases.remove(database);
-            } else {
-                databases.put(database, known);
-                closed.remove(database);
-            }
-        } finally {
-            lock.unlock();
-        }
-    }
-
-    private static CommandException staleDatabase(
+private static CommandException staleDatabase(
             String database, BsonDocument received, Optional<BsonDocument> wanted) {
         BsonDocument fields = new BsonDocument("db", new BsonString(database)).append("vReceived", received);
         wanted.ifPresent(version -> fields.append("vWanted", version));
@@ -601,13 +522,9 @@ public final class ShardGuard implements PlacementGuard {
             BsonDocument reply = parts().config()
                     .ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
             ShardId shard = parts().identity().get().orElseThrow().shard();
-            return new PastPlacement(
-                    KnownPlacement.of(namespace, reply, Optional.empty())
-                            .table()
-                            .map(table -> Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard))),
-                    reply.get("database") instanceof BsonDocument database
-                            && new BsonString(shard.name()).equals(database.get("primary")));
-        });
+            RoutingReply routing = RoutingReply.parse(namespace, reply, Optional.empty());
+return new PastPlacement(routing.table().map(table -> Ownerships.ranges(table, shard)), versionIfPrimaryShard(routing.database()).isPresent());
+});
     }
 
     @Override
@@ -630,11 +547,6 @@ public final class ShardGuard implements PlacementGuard {
 
     @Override
     public List<Namespace> rangeTaskCollections() {
-        return List.of(
-                MoveRows.DONATIONS,
-                MoveRows.RECEIPTS,
-                MoveRows.RANGE_DELETIONS,
-                ReshardRows.DONORS,
-                ReshardRows.RECIPIENTS);
+        return StateCollection.namespaces();
     }
 }

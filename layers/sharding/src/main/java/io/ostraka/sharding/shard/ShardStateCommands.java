@@ -22,7 +22,9 @@ import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.consistency.LocalCollection;
 import io.ostraka.sharding.protocol.MembershipRequests.LocalCatalogRequest;
-import io.ostraka.sharding.state.MigrationRecipientState;
+import io.ostraka.sharding.state.MigrationRecipientDocument;
+import io.ostraka.sharding.state.RangeDeletionTask;
+import io.ostraka.sharding.state.StateCollection;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -75,8 +77,7 @@ public final class ShardStateCommands {
     private BsonDocument local(String database) {
         List<LocalCollection> collections = new ArrayList<>();
         try (Snapshot snapshot = snapshots.open()) {
-            Set<UUID> cleaning = StoredRows.all(snapshot, MoveRows.RANGE_DELETIONS).stream()
-                    .map(MoveRows::uuid)
+            Set<UUID> cleaning = StateCollection.RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::collection)
                     .collect(Collectors.toSet());
             for (CollectionEntry entry : snapshot.catalog().ofDatabase(database)) {
                 if (!entry.isView() && !ReshardPlan.isCopy(entry.namespace())) {
@@ -159,10 +160,8 @@ public final class ShardStateCommands {
                                     ? new BsonInt64(owned.owned().checksum())
                                     : BsonNull.VALUE));
         }
-        StoredRows.all(snapshot, MoveRows.RECEIPTS).stream()
-                .filter(row -> MigrationRecipientState.of(row) == MigrationRecipientState.DRAINED)
-                .forEach(row -> checksums.put(MoveRows.uuid(row).toString(), BsonNull.VALUE));
-        return checksums;
+        StateCollection.MIGRATION_RECIPIENTS.all(snapshot).stream().filter(MigrationRecipientDocument::isDrained).forEach(recipient -> checksums.put(recipient.migration().collection().toString(), BsonNull.VALUE));
+return checksums;
     }
 
     private static BsonDocument version(Ownership owned) {

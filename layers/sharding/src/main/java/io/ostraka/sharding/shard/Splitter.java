@@ -1,6 +1,7 @@
 package io.ostraka.sharding.shard;
 
 import io.ostraka.command.request.cluster.FindChunksRequest;
+import io.ostraka.command.request.cluster.RoutingReply;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
@@ -101,7 +102,7 @@ public final class Splitter {
 
     /** What a check depended on. A migration changes the versions of other chunks, so the bound identifies one. A new size limit applies to idle chunks too. */
     private record Checked(Generation generation, ByteBuffer max, long chunkBytes, boolean autosplit) {
-        static Checked of(KnownPlacement known, Chunk chunk) {
+        static Checked of(RoutingReply known, Chunk chunk) {
             return new Checked(
                     known.table().orElseThrow().generation(),
                     ByteBuffer.wrap(chunk.range().max()),
@@ -205,7 +206,7 @@ public final class Splitter {
 
     /** A document of so many bytes was written under a key. Called by writers; cheap, never fails, never waits long. */
     public void wrote(Namespace namespace, byte[] key, int bytes) {
-        Optional<KnownPlacement> known = refresher.known(namespace);
+        Optional<RoutingReply> known = refresher.known(namespace);
         if (known.isEmpty() || known.get().table().isEmpty() || !known.get().autosplit()) {
             return;
         }
@@ -302,7 +303,7 @@ public final class Splitter {
             boolean isInherited = inherited.contains(namespace);
             forgetUnowned(namespace, shard.get());
             if (catalog.find(namespace).flatMap(CollectionEntry::ownership).isPresent()) {
-                KnownPlacement known = refresher
+                RoutingReply known = refresher
                         .known(namespace)
                         .filter(found -> found.table().isPresent())
                         .orElseGet(() -> refresher.refresh(namespace, operation()));
@@ -335,7 +336,7 @@ public final class Splitter {
                 .catalog()
                 .find(id.namespace)
                 .flatMap(_ -> refresher.known(id.namespace))
-                .flatMap(KnownPlacement::table)
+                .flatMap(RoutingReply::table)
                 .filter(table -> new KeyRange(table.key().lowest(), table.key().highest()).contains(id.min.array()))
                 .map(table -> table.chunkOf(id.min.array()))
                 .filter(chunk -> chunk.owner().equals(shard)
@@ -343,7 +344,7 @@ public final class Splitter {
                 .isPresent();
     }
 
-    private void enqueueUnchecked(Namespace namespace, KnownPlacement known, ShardId shard, boolean isInherited) {
+    private void enqueueUnchecked(Namespace namespace, RoutingReply known, ShardId shard, boolean isInherited) {
         RoutingTable table = known.table().orElseThrow();
         List<Chunk> unchecked = table.chunks().stream()
                 .filter(chunk -> chunk.owner().equals(shard)
@@ -382,7 +383,7 @@ public final class Splitter {
     }
 
     /** Estimates without a scan. If it is wrong, the split waits until writes make the next check due. */
-    private boolean seemsToFit(KnownPlacement known, Chunk chunk) {
+    private boolean seemsToFit(RoutingReply known, Chunk chunk) {
         RoutingTable table = known.table().orElseThrow();
         try (Snapshot snapshot = snapshots.open()) {
             return snapshot.find(table.namespace())
@@ -394,14 +395,14 @@ public final class Splitter {
     }
 
     /** A scan in shard key order reads whole documents, so a written or received chunk is estimated first. */
-    private boolean needsScan(KnownPlacement known, Chunk chunk, ChunkId id) {
+    private boolean needsScan(RoutingReply known, Chunk chunk, ChunkId id) {
         return known.chunkBytes() < MIN_ESTIMATED_CHUNK_BYTES
                 || jumboMarks.containsKey(id)
                 || !seemsToFit(known, chunk);
     }
 
     /** A jumbo chunk with one key cannot be split. It can only shrink, so the interval between its scans doubles. */
-    private boolean skipsJumbo(KnownPlacement known, Chunk chunk, ChunkId id) {
+    private boolean skipsJumbo(RoutingReply known, Chunk chunk, ChunkId id) {
         JumboMark mark = jumboMarks.get(id);
         if (mark == null
                 || !Checked.of(known, chunk).equals(looked.get(id))
@@ -444,8 +445,8 @@ public final class Splitter {
     }
 
     private void look(ChunkId id) {
-        Optional<KnownPlacement> known = refresher.known(id.namespace);
-        Optional<RoutingTable> table = known.flatMap(KnownPlacement::table);
+        Optional<RoutingReply> known = refresher.known(id.namespace);
+        Optional<RoutingTable> table = known.flatMap(RoutingReply::table);
         Optional<ShardId> shard = identity.get().map(ShardIdentity::shard);
         if (table.isEmpty() || shard.isEmpty()) {
             return;
@@ -524,7 +525,7 @@ public final class Splitter {
     private Optional<RoutingTable> commit(RoutingTable table, List<BsonDocument> points, long chunkBytes) {
         BsonDocument command = new CommitSplitRequest(table.namespace(), table.highest(), points).toBson();
         BsonDocument ignored = config.call(command, Deadline.in(clock, CALL_MILLIS));
-        KnownPlacement now = refresher.refresh(table.namespace(), operation());
+        RoutingReply now = refresher.refresh(table.namespace(), operation());
         // What came out is known to be small or jumbo: only what is written to it from now on counts.
         now.table().ifPresent(after -> {
             for (Chunk part : after.chunks()) {

@@ -154,7 +154,7 @@ public final class VersionCommands {
     private BsonDocument ofDatabase(Fields fields, Operation operation) {
         return new BsonDocument(
                 "dbVersion",
-                guard.known(fields.ownString()).<BsonValue>map(found -> found).orElse(UNKNOWN));
+                guard.databases().version(fields.ownString()).<BsonValue>map(found -> found).orElse(UNKNOWN));
     }
 
     private BsonDocument checkIndex(Fields fields, Operation operation) {

@@ -7,7 +7,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.sharding.placement.LocalPlacement;
 import io.ostraka.sharding.protocol.MembershipRequests.IsChangingRequest;
 import io.ostraka.sharding.protocol.Replies.IsChangingReply;
 import java.time.Duration;
@@ -60,7 +62,13 @@ public final class WriteBlockCleaner {
         }
     }
 
-    private void releaseIfAbandoned(CollectionEntry entry, Operation task) {
+    private boolean isReserved(CollectionEntry entry) {
+try (Snapshot snapshot = snapshots.open()) {
+return LocalPlacement.of(snapshot, entry) instanceof LocalPlacement.Reserved;
+}
+}
+
+private void releaseIfAbandoned(CollectionEntry entry, Operation task) {
         Namespace namespace = entry.namespace();
         // Read first: a DDL operation that starts after the reply sends a new request.
         Optional<Long> request = preparation.latest(namespace);
@@ -75,7 +83,7 @@ public final class WriteBlockCleaner {
                 "Releasing the write block on {namespace}: its DDL operation has finished",
                 namespace);
         Operation operation = task.task("releaseCollection", task.deadline().atMost(TIMEOUT_MILLIS));
-        if (CollectionPreparation.isReserved(entry.ownership().orElseThrow())) {
+        if (isReserved(entry)) {
             preparation.release(namespace, entry.uuid(), operation);
             return;
         }

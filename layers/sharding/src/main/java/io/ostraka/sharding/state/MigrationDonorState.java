@@ -1,8 +1,6 @@
 package io.ostraka.sharding.state;
 
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** The state of a migration on its donor. */
@@ -19,22 +17,7 @@ public enum MigrationDonorState {
     /** The donor keeps the range. */
     ABORTED;
 
-    /** Reads the state of a state document. */
-    public static MigrationDonorState of(BsonDocument document) {
-        return StoredState.read(MigrationDonorState.class, document);
-    }
-
-    /** Returns a copy of the document in this state, or fails with InternalError if the transition is invalid. */
-    public BsonDocument applyTo(BsonDocument document) {
-        return StoredState.transition(document, this, MigrationDonorState::successors);
-    }
-
-    /** The stored value. */
-    public BsonString toBson() {
-        return new BsonString(name());
-    }
-
-    private Set<MigrationDonorState> successors() {
+    Set<MigrationDonorState> successors() {
         return switch (this) {
             case FOLLOWING -> Set.of(BLOCKED, ABORTED);
             case BLOCKED -> Set.of(FOLLOWING, COMMITTING, ABORTED);

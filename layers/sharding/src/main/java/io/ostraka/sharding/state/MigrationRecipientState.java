@@ -1,8 +1,6 @@
 package io.ostraka.sharding.state;
 
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** The state of a migration on its recipient. An abort deletes the state document. */
@@ -15,22 +13,7 @@ public enum MigrationRecipientState {
     /** This shard owns the range. */
     RECEIVED;
 
-    /** Reads the state of a state document. */
-    public static MigrationRecipientState of(BsonDocument document) {
-        return StoredState.read(MigrationRecipientState.class, document);
-    }
-
-    /** Returns a copy of the document in this state, or fails with InternalError if the transition is invalid. */
-    public BsonDocument applyTo(BsonDocument document) {
-        return StoredState.transition(document, this, MigrationRecipientState::successors);
-    }
-
-    /** The stored value. */
-    public BsonString toBson() {
-        return new BsonString(name());
-    }
-
-    private Set<MigrationRecipientState> successors() {
+    Set<MigrationRecipientState> successors() {
         return switch (this) {
             case PULLING -> Set.of(DRAINED);
             // Back to PULLING if the donor left the critical section and accepted more writes.

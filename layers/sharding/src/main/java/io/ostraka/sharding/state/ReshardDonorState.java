@@ -1,8 +1,6 @@
 package io.ostraka.sharding.state;
 
 import java.util.Set;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** The state of a resharding operation on a donor. */
@@ -15,22 +13,7 @@ public enum ReshardDonorState {
     /** Reads are blocked too, and only the coordinator can end the critical section. */
     COMMITTING;
 
-    /** Reads the state of a state document. */
-    public static ReshardDonorState of(BsonDocument document) {
-        return StoredState.read(ReshardDonorState.class, document);
-    }
-
-    /** Returns a copy of the document in this state, or fails with InternalError if the transition is invalid. */
-    public BsonDocument applyTo(BsonDocument document) {
-        return StoredState.transition(document, this, ReshardDonorState::successors);
-    }
-
-    /** The stored value. */
-    public BsonString toBson() {
-        return new BsonString(name());
-    }
-
-    private Set<ReshardDonorState> successors() {
+    Set<ReshardDonorState> successors() {
         return switch (this) {
             case FOLLOWING -> Set.of(BLOCKED);
             case BLOCKED -> Set.of(FOLLOWING, COMMITTING);

@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.moves;
 
+import static io.ostraka.sharding.state.StateCollection.MIGRATION_RECIPIENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -23,8 +24,9 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
-import io.ostraka.sharding.shard.MoveRows;
 import io.ostraka.sharding.shard.RangeDeleter;
+import io.ostraka.sharding.state.MigratedRange;
+import io.ostraka.sharding.state.MigrationRecipientDocument;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -33,10 +35,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.IntStream;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.bson.types.ObjectId;
@@ -123,7 +123,7 @@ class RangeDeleterTest {
                 Owners.set(evaluation, THINGS, owning(kept));
                 return null;
             });
-            deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
+            deleter.schedule(new MigratedRange(OLD_MOVE, THINGS, entry.uuid(), ALL));
             assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isEqualTo(owned);
         });
@@ -139,7 +139,7 @@ class RangeDeleterTest {
             assertThatThrownBy(() -> deleter.checkNoUntrackedOrphans(entry.uuid(), ALL))
                     .hasMessageContaining("not scheduled for deletion");
             deleter.checkNoUntrackedOrphans(entry.uuid(), new KeyRange(bound(4), bound(9)));
-            deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
+            deleter.schedule(new MigratedRange(OLD_MOVE, THINGS, entry.uuid(), ALL));
             deleter.checkNoUntrackedOrphans(entry.uuid(), ALL);
         });
     }
@@ -151,24 +151,19 @@ class RangeDeleterTest {
     @Test
     void whatAMoveBringsIsNotCleanedUp() {
         withDocuments(3, 0, (member, deleter, entry) -> {
-            BsonDocument receipt =
-                    MoveRows.of(NEW_MOVE, THINGS, entry.uuid(), ALL).append("state", new BsonString("PULLING"));
-            member.transact(List.of(MoveRows.RECEIPTS), List.of(THINGS), operation(member), evaluation -> {
+            var receipt = MigrationRecipientDocument.start(new MigratedRange(NEW_MOVE, THINGS, entry.uuid(), ALL), 0);
+member.transact(List.of(MIGRATION_RECIPIENTS.namespace()), List.of(THINGS), operation(member), evaluation -> {
                 Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
-                evaluation.put(MoveRows.RECEIPTS, receipt);
+                MIGRATION_RECIPIENTS.put(evaluation, receipt);
                 return null;
             });
-            deleter.schedule(OLD_MOVE, THINGS, entry.uuid(), ALL);
+            deleter.schedule(new MigratedRange(OLD_MOVE, THINGS, entry.uuid(), ALL));
 
             assertThat(deleter.finishAll()).isEqualTo(1);
             assertThat(documents(member)).isEqualTo(3);
 
-            member.transact(
-                    List.of(MoveRows.RECEIPTS),
-                    List.of(),
-                    operation(member),
-                    evaluation -> evaluation.delete(MoveRows.RECEIPTS, new BsonBinary(NEW_MOVE)));
-            assertThat(deleter.finishAll()).isZero();
+            MIGRATION_RECIPIENTS.delete(member.atomicWrite(), NEW_MOVE, operation(member));
+assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isZero();
         });
     }

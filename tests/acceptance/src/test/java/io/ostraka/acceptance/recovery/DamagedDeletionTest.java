@@ -24,6 +24,7 @@ import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.process.MemberProcess.Kind;
 import io.ostraka.sharding.shard.RangeDeleter;
+import io.ostraka.sharding.state.MigratedRange;
 import io.ostraka.sharding.stats.ShardCounters;
 import java.io.IOException;
 import java.nio.ByteBuffer;
@@ -93,7 +94,7 @@ class DamagedDeletionTest {
                                 return true;
                             });
                     UUID uuid = member.snapshots().catalog().get(namespace).uuid();
-                    deleter.schedule(uuid, namespace, uuid, new KeyRange(key.lowest(), key.highest()));
+                    deleter.schedule(new MigratedRange(uuid, namespace, uuid, new KeyRange(key.lowest(), key.highest())));
                 }
                 assertThatThrownBy(() -> deleter.finish(DAMAGED))
                         .isInstanceOf(CommandException.class)

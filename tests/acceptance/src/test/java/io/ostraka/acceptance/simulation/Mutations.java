@@ -1,5 +1,8 @@
 package io.ostraka.acceptance.simulation;
 
+import static io.ostraka.sharding.state.StateCollection.MIGRATION_DONORS;
+import static io.ostraka.sharding.state.StateCollection.MIGRATION_RECIPIENTS;
+
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.command.transaction.CommitRequests;
 import io.ostraka.core.bson.RawDocument;
@@ -14,9 +17,10 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.Snapshot;
-import io.ostraka.sharding.shard.MoveRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.CopyPosition;
+import io.ostraka.sharding.state.MigrationDonorDocument;
 import io.ostraka.sharding.state.MigrationDonorState;
+import io.ostraka.sharding.state.MigrationRecipientDocument;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.storage.CacheMutation;
 import java.nio.charset.StandardCharsets;
@@ -25,10 +29,9 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
+import java.util.UUID;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
-import org.bson.BsonValue;
 
 /** Does to the shards of a world what a {@link Mutant} would, from outside. */
 final class Mutations {
@@ -39,7 +42,7 @@ final class Mutations {
     private final Mutant mutant;
     private final Scheduler clock;
     private final Supplier<List<Member>> shards;
-    private final Map<BsonValue, Long> committing = new HashMap<>();
+    private final Map<UUID, Long> committing = new HashMap<>();
     private volatile boolean closed;
 
     Mutations(Mutant mutant, Scheduler clock, LossyNetwork network, Supplier<List<Member>> shards) {
@@ -93,19 +96,19 @@ final class Mutations {
             return;
         }
         for (Member shard : shards.get()) {
-            for (BsonDocument row : rows(shard, MoveRows.RECEIPTS)) {
-                if (MigrationRecipientState.of(row) == MigrationRecipientState.PULLING) {
+            for (MigrationRecipientDocument row : MIGRATION_RECIPIENTS.all(shard.snapshots())) {
+                if (row.state() == MigrationRecipientState.PULLING) {
                     change(shard, row);
                 }
             }
         }
     }
 
-    private void change(Member shard, BsonDocument row) {
+    private void change(Member shard, MigrationRecipientDocument row) {
         try {
-            Void unused = shard.transact(List.of(MoveRows.RECEIPTS), List.of(), operation(), evaluation -> {
-                row.put("upTo", new BsonInt64(evaluation.snapshot().time()));
-                evaluation.put(MoveRows.RECEIPTS, row);
+            Void unused = shard.transact(List.of(MIGRATION_RECIPIENTS.namespace()), List.of(), operation(), evaluation -> {
+                CopyPosition from = row.position();
+MIGRATION_RECIPIENTS.put(evaluation, row.withPosition(new CopyPosition(from.after(), from.cloned(), evaluation.snapshot().time(), from.skip())));
                 return null;
             });
         } catch (CommandException notNow) {
@@ -113,19 +116,13 @@ final class Mutations {
         }
     }
 
-    private static List<BsonDocument> rows(Member shard, Namespace namespace) {
-        try (Snapshot snapshot = shard.snapshot()) {
-            return StoredRows.all(snapshot, namespace);
-        }
-    }
-
     private void unblock() {
         while (!closed) {
             clock.pause(LOOKS_NANOS);
             for (Member shard : closed ? List.<Member>of() : shards.get()) {
-                for (BsonDocument row : rows(shard, MoveRows.DONATIONS)) {
-                    boolean late = MigrationDonorState.of(row) == MigrationDonorState.COMMITTING
-                            && clock.nanos() - committing.computeIfAbsent(row.get("_id"), _ -> clock.nanos())
+                for (MigrationDonorDocument row : MIGRATION_DONORS.all(shard.snapshots())) {
+                    boolean late = row.state() == MigrationDonorState.COMMITTING
+                            && clock.nanos() - committing.computeIfAbsent(row.id(), _ -> clock.nanos())
                                     > UNBLOCKS_NANOS;
                     if (late) {
                         release(shard, row);
@@ -135,12 +132,12 @@ final class Mutations {
         }
     }
 
-    private void release(Member shard, BsonDocument row) {
-        Namespace namespace = MoveRows.namespace(row);
+    private void release(Member shard, MigrationDonorDocument row) {
+        Namespace namespace = row.migration().namespace();
         try {
             Void unused = shard.transact(List.of(), List.of(namespace), operation(), evaluation -> {
                 Optional<Ownership> owned = evaluation.ownership(namespace);
-                evaluation.setOwnership(namespace, owned.map(now -> now.release(MoveRows.range(row))));
+                evaluation.setOwnership(namespace, owned.map(now -> now.release(row.migration().range())));
                 return null;
             });
         } catch (CommandException notNow) {

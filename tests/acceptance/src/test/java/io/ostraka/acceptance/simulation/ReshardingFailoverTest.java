@@ -10,8 +10,8 @@ import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.DdlRequests.RefreshPlacementRequest;
-import io.ostraka.sharding.shard.ReshardRows;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.StateCollection;
+import io.ostraka.sharding.state.StoredRows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
@@ -148,7 +148,7 @@ class ReshardingFailoverTest {
 
     private List<BsonDocument> donorStates() {
         try (Snapshot snapshot = world.shard(2).snapshot()) {
-            return StoredRows.all(snapshot, ReshardRows.DONORS);
+            return StoredRows.all(snapshot, StateCollection.RESHARD_DONORS.namespace());
         }
     }
 

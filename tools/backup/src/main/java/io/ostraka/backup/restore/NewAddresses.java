@@ -15,7 +15,7 @@ import io.ostraka.replicaset.RestoredName;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.StoredRows;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;

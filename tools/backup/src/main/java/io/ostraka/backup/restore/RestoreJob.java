@@ -18,7 +18,7 @@ import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.server.embedded.RestoredCluster;
 import io.ostraka.sharding.catalog.ClusterCatalog;
-import io.ostraka.sharding.shard.StoredRows;
+import io.ostraka.sharding.state.StoredRows;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.DataFolder;

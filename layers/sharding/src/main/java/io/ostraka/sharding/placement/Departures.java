@@ -1,9 +1,10 @@
-package io.ostraka.sharding.shard;
+package io.ostraka.sharding.placement;
 
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.sharding.state.StoredRows;
 import java.util.List;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -23,8 +24,8 @@ public final class Departures {
 
     private Departures() {}
 
-    /** Records a departure. Call it after the config servers have committed the change, and before dropping the local data. */
-    public static void record(AtomicWrite write, String name, Operation operation) {
+    /** Records a departure in a proposal of its own. */
+    static void record(AtomicWrite write, String name, Operation operation) {
         var _ = write.run(List.of(NAMESPACE), List.of(), operation, evaluation -> {
             BsonInt64 number = new BsonInt64(latest(evaluation.snapshot()) + 1);
             for (BsonInt32 id : List.of(COUNTER, slot(name))) {
@@ -35,12 +36,12 @@ public final class Departures {
     }
 
     /** Returns the number of the latest departure of any name, or 0. */
-    static long latest(Snapshot snapshot) {
+    public static long latest(Snapshot snapshot) {
         return read(snapshot, COUNTER);
     }
 
     /** Returns the number of a name's latest departure, or 0. */
-    static long latest(Snapshot snapshot, String name) {
+    public static long latest(Snapshot snapshot, String name) {
         return read(snapshot, slot(name));
     }
 

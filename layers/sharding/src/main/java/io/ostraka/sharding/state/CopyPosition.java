@@ -1,4 +1,4 @@
-package io.ostraka.sharding.mover;
+package io.ostraka.sharding.state;
 
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -37,11 +37,11 @@ public record CopyPosition(Optional<BsonBinary> after, boolean cloned, long upTo
         return skip > 0 ? state.append("skip", new BsonInt32(skip)) : state;
     }
 
-    CopyPosition advance(CloneBatch batch) {
+    public CopyPosition advance(CloneBatch batch) {
         return new CopyPosition(batch.after().or(() -> after), batch.done(), upTo, skip);
     }
 
-    CopyPosition advance(CatchUpBatch batch) {
+    public CopyPosition advance(CatchUpBatch batch) {
         return new CopyPosition(after, cloned, batch.upTo(), batch.skip());
     }
 }

@@ -1,4 +1,4 @@
-package io.ostraka.sharding.shard;
+package io.ostraka.sharding.state;
 
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.placement.Namespace;
@@ -11,8 +11,10 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Reads internal collections of a member, which are small. */
+@NullMarked
 public final class StoredRows {
     private StoredRows() {}
 
