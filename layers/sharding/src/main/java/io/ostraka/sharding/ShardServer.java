@@ -117,9 +117,15 @@ public final class ShardServer implements AutoCloseable {
         guard = parts.guard();
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
-        LocalPlacements placements = new LocalPlacements(member.snapshots(), member.atomicWrite(), () -> member.writeUnits().primary().locks(), () -> identity().orElseThrow().shard(), clock, member.history()::orphanDelayMillis);
-PlacementRefresher refresher = new PlacementRefresher(placements, config, clock, parts.refreshes());
-deleter = new RangeDeleter(
+        LocalPlacements placements = new LocalPlacements(
+                member.snapshots(),
+                member.atomicWrite(),
+                () -> member.writeUnits().primary().locks(),
+                () -> identity().orElseThrow().shard(),
+                clock,
+                member.history()::orphanDelayMillis);
+        PlacementRefresher refresher = new PlacementRefresher(placements, config, clock, parts.refreshes());
+        deleter = new RangeDeleter(
                 member.snapshots(),
                 member.orphanDeleter(),
                 member.atomicWrite(),
@@ -132,17 +138,54 @@ deleter = new RangeDeleter(
         deleter.shortenHistoryTo(member.history()::expendableBefore);
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         CopyJobs jobs = new CopyJobs(term, clock, MoveLimits.DEFAULT, member.background(), parts.counters());
-CopyPeers peers = new CopyPeers(jobs, client, config);
-CopySource source = new CopySource(member.snapshots(), member.sessions(), member.writeUnits());
-CopyTarget target = new CopyTarget(member.snapshots(), member.sessions(), member.mover(), member.writeUnits());
-mover = new Mover(jobs, source, refresher,
-request -> new MigrationDonor(request, member.set().configuredAddress(), jobs, peers, source, member.atomicWrite(), member.transactions(), placements, refresher, this.deleter),
-new MigrationRecipient(jobs, peers, target, member.atomicWrite(), member.collections(), member.indexes(), placements, refresher, deleter));
-resharder = new Resharder(jobs, peers, member.snapshots(), deleter,
-new ReshardDonor(jobs, source, member.atomicWrite(), placements, refresher),
-new ReshardRecipient(jobs, peers, target, member.atomicWrite(), member.collections(), member.settings().ids(), this::identity),
-new KeySample(member.snapshots(), member.writeUnits().indexer(), member.settings().ids(), member::disk));
-splitter = new Splitter(
+        CopyPeers peers = new CopyPeers(jobs, client, config);
+        CopySource source = new CopySource(member.snapshots(), member.sessions(), member.writeUnits());
+        CopyTarget target = new CopyTarget(member.snapshots(), member.sessions(), member.mover(), member.writeUnits());
+        mover = new Mover(
+                jobs,
+                source,
+                refresher,
+                request -> new MigrationDonor(
+                        request,
+                        member.set().configuredAddress(),
+                        jobs,
+                        peers,
+                        source,
+                        member.atomicWrite(),
+                        member.transactions(),
+                        placements,
+                        refresher,
+                        this.deleter),
+                new MigrationRecipient(
+                        jobs,
+                        peers,
+                        target,
+                        member.atomicWrite(),
+                        member.collections(),
+                        member.indexes(),
+                        placements,
+                        refresher,
+                        deleter));
+        resharder = new Resharder(
+                jobs,
+                peers,
+                member.snapshots(),
+                deleter,
+                new ReshardDonor(jobs, source, member.atomicWrite(), placements, refresher),
+                new ReshardRecipient(
+                        jobs,
+                        peers,
+                        target,
+                        member.atomicWrite(),
+                        member.collections(),
+                        member.settings().ids(),
+                        this::identity),
+                new KeySample(
+                        member.snapshots(),
+                        member.writeUnits().indexer(),
+                        member.settings().ids(),
+                        member::disk));
+        splitter = new Splitter(
                 member.snapshots(),
                 member.background(),
                 refresher,
@@ -156,14 +199,18 @@ splitter = new Splitter(
                 member.collections(),
                 member.indexes(),
                 member.collections().fromMigrate(),
-                placements, member.settings().clock());
+                placements,
+                member.settings().clock());
         placement = new PlacementCommands(
                 member.snapshots(),
                 member.collections(),
                 member.collections().fromMigrate(),
                 member.indexes().fromMigrate(),
                 member.atomicWrite(),
-                member.transactions(), placements, refresher, parts.guard(),
+                member.transactions(),
+                placements,
+                refresher,
+                parts.guard(),
                 new Identities(),
                 deleter,
                 preparation);
@@ -220,7 +267,12 @@ splitter = new Splitter(
     /** The least T0 of the moves out of this shard and of reshardings, whose rows must stay; -1 for none. */
     private long followedFrom() {
         try (Snapshot snapshot = member.snapshot()) {
-            return LongStream.concat(StateCollection.MIGRATION_DONORS.all(snapshot).stream().mapToLong(MigrationDonorDocument::startTime), StateCollection.RESHARD_DONORS.all(snapshot).stream().mapToLong(ReshardDonorDocument::startTime)).min()
+            return LongStream.concat(
+                            StateCollection.MIGRATION_DONORS.all(snapshot).stream()
+                                    .mapToLong(MigrationDonorDocument::startTime),
+                            StateCollection.RESHARD_DONORS.all(snapshot).stream()
+                                    .mapToLong(ReshardDonorDocument::startTime))
+                    .min()
                     .orElse(-1);
         }
     }

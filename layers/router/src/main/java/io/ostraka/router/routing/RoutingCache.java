@@ -186,10 +186,16 @@ public final class RoutingCache {
 
     private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
         RoutingReply parsed = RoutingReply.parse(namespace, reply, old);
-return new Routing(namespace, placement(reply), parsed.table(), parsed.defaultCollation().map(RawDocument::of), parsed.formerUuids(), parsed.timeSeriesFields().map(TimeSeries::of));
-}
+        return new Routing(
+                namespace,
+                placement(reply),
+                parsed.table(),
+                parsed.defaultCollation().map(RawDocument::of),
+                parsed.formerUuids(),
+                parsed.timeSeriesFields().map(TimeSeries::of));
+    }
 
-/** Forgets everything. */
+    /** Forgets everything. */
     public void flush() {
         entries.clear();
     }

@@ -29,13 +29,15 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public abstract class CopyFeed {
-    private final CopyJobs jobs; private final CopySource source;
+    private final CopyJobs jobs;
+    private final CopySource source;
     private final Namespace namespace;
     private final UUID uuid;
     private final SessionFeed sessions;
 
     protected CopyFeed(CopyJobs jobs, CopySource source, Namespace namespace, UUID uuid, boolean toSelf) {
-        this.jobs = jobs; this.source = source;
+        this.jobs = jobs;
+        this.source = source;
         this.namespace = namespace;
         this.uuid = uuid;
         sessions = new SessionFeed(source, jobs.limits(), uuid, toSelf);
@@ -140,7 +142,9 @@ public abstract class CopyFeed {
                             after,
                             skip,
                             maxBytes,
-                            sessions, jobs.limits(), source.units().format(),
+                            sessions,
+                            jobs.limits(),
+                            source.units().format(),
                             (batch, entry) -> translate(snapshot, collection, entry, batch))
                     .finish(blockedAt());
         }

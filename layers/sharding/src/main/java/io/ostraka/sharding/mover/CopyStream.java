@@ -31,7 +31,8 @@ public abstract class CopyStream {
     private static final Logger LOG = LoggerFactory.getLogger(CopyStream.class);
     private static final Duration RETRY_DELAY = Duration.ofMillis(200);
 
-    private final CopyJobs jobs; private final CopyTarget target;
+    private final CopyJobs jobs;
+    private final CopyTarget target;
     private final SessionIntake sessions;
     private final int maxFailures;
     /** Killed to stop the stream, which also ends a request that the donor is holding. */
@@ -49,7 +50,8 @@ public abstract class CopyStream {
      * @param maxFailures the consecutive transient errors that end the stream; its owner then starts another
      */
     protected CopyStream(CopyJobs jobs, CopyTarget target, String name, Optional<UUID> newUuid, int maxFailures) {
-        this.jobs = jobs; this.target = target;
+        this.jobs = jobs;
+        this.target = target;
         this.maxFailures = maxFailures;
         task = jobs.term().task(name);
         fetching = task.operation();
@@ -178,7 +180,8 @@ public abstract class CopyStream {
     }
 
     /** Waits for the search indexes of a collection, until this stream is stopped. */
-    protected final void awaitSearchIndexes(Namespace namespace) { target.awaitSearchIndexes(namespace, fetching);
+    protected final void awaitSearchIndexes(Namespace namespace) {
+        target.awaitSearchIndexes(namespace, fetching);
     }
 
     private CloneBatch fetch(CopyPosition from) {

@@ -27,7 +27,9 @@ import org.slf4j.LoggerFactory;
 final class IncomingMigrationCleaner {
     private static final Logger LOG = LoggerFactory.getLogger(IncomingMigrationCleaner.class);
 
-    private final CopyJobs jobs; private final CopyPeers peers; private final Snapshots snapshots;
+    private final CopyJobs jobs;
+    private final CopyPeers peers;
+    private final Snapshots snapshots;
     private final Predicate<UUID> isRunning;
     private final BiConsumer<UUID, MovePlan.Decision> end;
 
@@ -35,15 +37,24 @@ final class IncomingMigrationCleaner {
     private final Map<UUID, Long> idleSince = new HashMap<>();
 
     /** {@code end} applies the outcome of a migration. */
-    IncomingMigrationCleaner(CopyJobs jobs, CopyPeers peers, Snapshots snapshots, Predicate<UUID> isRunning, BiConsumer<UUID, MovePlan.Decision> end) {
-        this.jobs = jobs; this.peers = peers; this.snapshots = snapshots;
+    IncomingMigrationCleaner(
+            CopyJobs jobs,
+            CopyPeers peers,
+            Snapshots snapshots,
+            Predicate<UUID> isRunning,
+            BiConsumer<UUID, MovePlan.Decision> end) {
+        this.jobs = jobs;
+        this.peers = peers;
+        this.snapshots = snapshots;
         this.isRunning = isRunning;
         this.end = end;
     }
 
     void check() {
-        Set<UUID> stored = StateCollection.MIGRATION_RECIPIENTS.all(snapshots).stream().map(MigrationRecipientDocument::id).collect(Collectors.toSet());
-long now = jobs.clock().nanos();
+        Set<UUID> stored = StateCollection.MIGRATION_RECIPIENTS.all(snapshots).stream()
+                .map(MigrationRecipientDocument::id)
+                .collect(Collectors.toSet());
+        long now = jobs.clock().nanos();
         idleSince.keySet().retainAll(stored);
         for (UUID plan : stored) {
             if (isRunning.test(plan)) {

@@ -394,8 +394,11 @@ public final class MigrationDonor {
 
     /** A write can outlast a change of the shard key, and its locks then do not show whether it is in the range. */
     private void widenOutdatedLocks() {
-        snapshots.catalog().find(plan.uuid()).ifPresent(entry -> entry.ownership()
-                .ifPresent(owned -> units.primary().locks().widenOutdatedLocks(entry.ident(), owned.key())));
+        snapshots
+                .catalog()
+                .find(plan.uuid())
+                .ifPresent(entry -> entry.ownership()
+                        .ifPresent(owned -> units.primary().locks().widenOutdatedLocks(entry.ident(), owned.key())));
     }
 
     /** A prepared transaction holds its documents until its coordinator decides, so a critical section could not drain it. */

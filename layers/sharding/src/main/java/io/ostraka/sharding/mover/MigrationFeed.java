@@ -45,32 +45,39 @@ import org.jspecify.annotations.NullMarked;
 final class MigrationFeed extends CopyFeed {
 
     private final CopyJobs jobs;
-private final Snapshots snapshots;
-private final MovePlan plan;
-private final KeyRange range;
-private final Pull pull;
-private final CatchUpRounds rounds;
-private final MoveSteps steps;
-private final DivergentKeyCheck divergentKeys;
-private final CloneBatchSize batchSize = new CloneBatchSize();
-private final CloneLimit cloneLimit = new CloneLimit();
-private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
-private final CatchUpLag lag = new CatchUpLag();
+    private final Snapshots snapshots;
+    private final MovePlan plan;
+    private final KeyRange range;
+    private final Pull pull;
+    private final CatchUpRounds rounds;
+    private final MoveSteps steps;
+    private final DivergentKeyCheck divergentKeys;
+    private final CloneBatchSize batchSize = new CloneBatchSize();
+    private final CloneLimit cloneLimit = new CloneLimit();
+    private final CatchUpBatchSize catchUpSize = new CatchUpBatchSize();
+    private final CatchUpLag lag = new CatchUpLag();
 
-/** Creates a feed that reports the recipient's progress to {@code pull}, {@code rounds} and {@code steps}. */
-MigrationFeed(CopyJobs jobs, CopySource source, MovePlan plan, KeyRange range, Pull pull, CatchUpRounds rounds, MoveSteps steps) {
-super(jobs, source, plan.namespace(), plan.uuid(), false);
-this.jobs = jobs;
-snapshots = source.snapshots();
-this.plan = plan;
-this.range = range;
-this.pull = pull;
-this.rounds = rounds;
-this.steps = steps;
-divergentKeys = new DivergentKeyCheck(jobs, source, plan, range);
-}
+    /** Creates a feed that reports the recipient's progress to {@code pull}, {@code rounds} and {@code steps}. */
+    MigrationFeed(
+            CopyJobs jobs,
+            CopySource source,
+            MovePlan plan,
+            KeyRange range,
+            Pull pull,
+            CatchUpRounds rounds,
+            MoveSteps steps) {
+        super(jobs, source, plan.namespace(), plan.uuid(), false);
+        this.jobs = jobs;
+        snapshots = source.snapshots();
+        this.plan = plan;
+        this.range = range;
+        this.pull = pull;
+        this.rounds = rounds;
+        this.steps = steps;
+        divergentKeys = new DivergentKeyCheck(jobs, source, plan, range);
+    }
 
-CloneBatch documents(Optional<BsonBinary> after) {
+    CloneBatch documents(Optional<BsonBinary> after) {
         pull.heard(jobs.clock().nanos());
         CloneBatch batch = cloneBatch(after, batchSize);
         steps.gave(batch.documents().size(), batch.bytes());
@@ -138,7 +145,7 @@ CloneBatch documents(Optional<BsonBinary> after) {
     }
 
     CatchUpBatch changes(MoveRowsRequest request, Operation operation) {
-        
+
         pull.heard(jobs.clock().nanos());
         steps.cloned();
         long blockedAt = pull.blockedAt();
@@ -159,17 +166,20 @@ CloneBatch documents(Optional<BsonBinary> after) {
     }
 
     private void recordCatchUp(CatchUpBatch batch) {
-long oplogEnd = snapshots.time();
-lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
-if (lag.isDiverging()) {
-pull.failed(ErrorCode.OPERATION_FAILED.because("The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.", plan.to()));
-}
-int changes = batch.changes().size() / catchUpSize.factor();
-pull.caughtUp(rounds.afterBatch(batch.upTo(), batch.more(), changes, oplogEnd, jobs.clock().nanos()));
-}
+        long oplogEnd = snapshots.time();
+        lag.afterBatch(batch.upTo(), batch.more(), oplogEnd);
+        if (lag.isDiverging()) {
+            pull.failed(ErrorCode.OPERATION_FAILED.because(
+                    "The range is written faster than shard '%s' can copy it. Split the range, or retry when there are fewer writes.",
+                    plan.to()));
+        }
+        int changes = batch.changes().size() / catchUpSize.factor();
+        pull.caughtUp(rounds.afterBatch(
+                batch.upTo(), batch.more(), changes, oplogEnd, jobs.clock().nanos()));
+    }
 
-@Override
-public SessionBatch sessions(Optional<RecordId> after) {
+    @Override
+    public SessionBatch sessions(Optional<RecordId> after) {
         pull.heard(jobs.clock().nanos());
         return super.sessions(after);
     }
@@ -189,8 +199,6 @@ public SessionBatch sessions(Optional<RecordId> after) {
         ShardKey key = key(collection);
         OplogRow.Header header = row.header();
 
-        
-
         boolean isNew = header.kind() == OplogRow.Kind.INSERT;
         // A field that the document did not have is not in its row, nor is one that has become part of the key since.
         Optional<byte[]> was = header.documentKey().flatMap(key::keyOfFind);
@@ -205,8 +213,7 @@ public SessionBatch sessions(Optional<RecordId> after) {
             return;
         }
         Optional<RawDocument> written = row.after();
-        written.ifPresent(
-                document -> divergentKeys.check(collection, key, document));
+        written.ifPresent(document -> divergentKeys.check(collection, key, document));
         Optional<byte[]> is = written.map(key::keyOfStored);
         boolean isIn = is.map(range::contains).orElse(false);
         // An insert outside the range can be an upsert whose filter, and therefore its retry, targets the range.

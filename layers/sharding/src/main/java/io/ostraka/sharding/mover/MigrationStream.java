@@ -44,25 +44,25 @@ import org.slf4j.LoggerFactory;
  */
 @NullMarked
 final class MigrationStream extends CopyStream {
-private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
+    private static final Logger LOG = LoggerFactory.getLogger(MigrationRecipient.class);
     private static final int MAX_FAILURES = 5;
 
     /** Storing the position stalls the pipeline. A restarted job clones up to this many batches again. */
     private static final int BATCHES_PER_POSITION = 16;
 
     private final CopyJobs jobs;
-private final CopyPeers peers;
-private final CopyTarget target;
-private final AtomicWrite atomicWrite;
-private final String donor;
-private final ShardKey key;
-private final MigratedRange migration;
+    private final CopyPeers peers;
+    private final CopyTarget target;
+    private final AtomicWrite atomicWrite;
+    private final String donor;
+    private final ShardKey key;
+    private final MigratedRange migration;
 
-/** The state document after the last committed batch. The stored one can have an earlier position. */
-private MigrationRecipientDocument state;
+    /** The state document after the last committed batch. The stored one can have an earlier position. */
+    private MigrationRecipientDocument state;
 
-/** The documents that this shard holds of the range. */
-private DocumentSum documents = DocumentSum.NONE;
+    /** The documents that this shard holds of the range. */
+    private DocumentSum documents = DocumentSum.NONE;
 
     /** A batch that is committing while the next one is evaluated, and the position after it. */
     private record InFlight(MigrationWriter.Pending batch, MigrationRecipientDocument state) {}
@@ -83,26 +83,35 @@ private DocumentSum documents = DocumentSum.NONE;
     private volatile long drainedNanos = -1;
 
     /** Creates a stream that resumes from {@code state}, and pulls from the member at {@code donor}. */
-MigrationStream(CopyJobs jobs, CopyPeers peers, CopyTarget target, AtomicWrite atomicWrite, String donor, ShardKey key, List<IndexDefinition> indexes, MigrationRecipientDocument state) {
-super(jobs, target, "receive " + state.id(), Optional.empty(), MAX_FAILURES);
-this.jobs = jobs;
-this.peers = peers;
-this.target = target;
-this.atomicWrite = atomicWrite;
-this.donor = donor;
-this.key = key;
-this.state = state;
-migration = state.migration();
-buffer = new CloneBuffer(key, 1 + (int) indexes.stream().filter(index -> !index.isId()).count());
-}
+    MigrationStream(
+            CopyJobs jobs,
+            CopyPeers peers,
+            CopyTarget target,
+            AtomicWrite atomicWrite,
+            String donor,
+            ShardKey key,
+            List<IndexDefinition> indexes,
+            MigrationRecipientDocument state) {
+        super(jobs, target, "receive " + state.id(), Optional.empty(), MAX_FAILURES);
+        this.jobs = jobs;
+        this.peers = peers;
+        this.target = target;
+        this.atomicWrite = atomicWrite;
+        this.donor = donor;
+        this.key = key;
+        this.state = state;
+        migration = state.migration();
+        buffer = new CloneBuffer(
+                key, 1 + (int) indexes.stream().filter(index -> !index.isId()).count());
+    }
 
-boolean isCopying(UUID collection) {
-return isRunning() && migration.isOf(collection);
-}
+    boolean isCopying(UUID collection) {
+        return isRunning() && migration.isOf(collection);
+    }
 
-/** Counts the documents that an earlier stream of this migration has written. Call it before {@link #start}. */
-void countStoredDocuments() {
-try (Snapshot snapshot = target.snapshots().open()) {
+    /** Counts the documents that an earlier stream of this migration has written. Call it before {@link #start}. */
+    void countStoredDocuments() {
+        try (Snapshot snapshot = target.snapshots().open()) {
             CollectionEntry entry = snapshot.catalog().get(migration.namespace());
             ShardKeyIndex index = snapshot.stored(entry)
                     .byShardKey(key)
@@ -224,7 +233,8 @@ try (Snapshot snapshot = target.snapshots().open()) {
 
     private void writeBuffer(CopyPosition position) {
         buffered = Optional.empty();
-        MigrationRecipientDocument next = state.withState(MigrationRecipientState.PULLING).withPosition(position);
+        MigrationRecipientDocument next =
+                state.withState(MigrationRecipientState.PULLING).withPosition(position);
         // A small last batch shares its proposal with the position.
         boolean separate = position.cloned() ? target.documents().packs(buffer.bytes()) : buffer.bytes() > 0;
         List<MigrationWriter.Cloned> cloned = buffer.take();
@@ -259,7 +269,9 @@ try (Snapshot snapshot = target.snapshots().open()) {
         // and a refresh at that moment would take over the range without its counters.
         boolean complete = batch.blockedAt() >= 0 && position().upTo() >= batch.blockedAt();
         if (!batch.changes().isEmpty() && !complete) {
-            apply(batch.changes(), state.withState(MigrationRecipientState.PULLING).withPosition(next));
+            apply(
+                    batch.changes(),
+                    state.withState(MigrationRecipientState.PULLING).withPosition(next));
             count(batch.changes());
         } else {
             // Reading these entries again would change nothing, so the position is not stored.
@@ -277,7 +289,8 @@ try (Snapshot snapshot = target.snapshots().open()) {
                     .apply(
                             destination(),
                             remaining,
-                            List.of(new MigrationWriter.Alongside(MIGRATION_RECIPIENTS.namespace(), RawDocument.of(next.toBson()))),
+                            List.of(new MigrationWriter.Alongside(
+                                    MIGRATION_RECIPIENTS.namespace(), RawDocument.of(next.toBson()))),
                             jobs.batchWrite());
             remaining = remaining.subList(written.changes(), remaining.size());
             applied(written.grown(), remaining.isEmpty() ? next : state);
@@ -303,14 +316,15 @@ try (Snapshot snapshot = target.snapshots().open()) {
 
     /** Records that the last write before the critical section is applied. The next request lets the donor commit. */
     private void markDrained() {
-        MigrationRecipientDocument next = state.withState(MigrationRecipientState.DRAINED).withDocuments(documents);
-MIGRATION_RECIPIENTS.put(atomicWrite, next, jobs.operation("receive"));
-state = next;
-drainedNanos = jobs.clock().nanos();
+        MigrationRecipientDocument next =
+                state.withState(MigrationRecipientState.DRAINED).withDocuments(documents);
+        MIGRATION_RECIPIENTS.put(atomicWrite, next, jobs.operation("receive"));
+        state = next;
+        drainedNanos = jobs.clock().nanos();
     }
 
     /** Adds the time since this stream drained to the recipient's critical section statistics. */
-void recordCriticalSectionEnd() {
+    void recordCriticalSectionEnd() {
         if (drainedNanos >= 0) {
             jobs.counters()
                     .add(ShardCount.RECIPIENT_BLOCKED_MILLIS, (jobs.clock().nanos() - drainedNanos) / 1_000_000);

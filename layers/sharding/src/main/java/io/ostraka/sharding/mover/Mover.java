@@ -58,33 +58,38 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class Mover implements AutoCloseable {
     /** A migration clones its batches one after another. */
-public static final int STREAMS = 1;
+    public static final int STREAMS = 1;
 
-private final CopyJobs jobs;
-private final CopySource source;
-private final PlacementRefresher refresher;
-private final Function<MigrationDonor.Request, MigrationDonor> newDonor;
-private final MigrationRecipient recipient;
-private final Map<UUID, MigrationDonor> donors = new ConcurrentHashMap<>();
-private final Map<UUID, CompletableFuture<MigrationDonor.Outcome>> running = new ConcurrentHashMap<>();
+    private final CopyJobs jobs;
+    private final CopySource source;
+    private final PlacementRefresher refresher;
+    private final Function<MigrationDonor.Request, MigrationDonor> newDonor;
+    private final MigrationRecipient recipient;
+    private final Map<UUID, MigrationDonor> donors = new ConcurrentHashMap<>();
+    private final Map<UUID, CompletableFuture<MigrationDonor.Outcome>> running = new ConcurrentHashMap<>();
 
-/** Outgoing migrations take turns, because a multi-document write can start only while no range is blocked. */
-private final ReentrantLock criticalSectionTurn = new ReentrantLock(true);
+    /** Outgoing migrations take turns, because a multi-document write can start only while no range is blocked. */
+    private final ReentrantLock criticalSectionTurn = new ReentrantLock(true);
 
-public Mover(CopyJobs jobs, CopySource source, PlacementRefresher refresher, Function<MigrationDonor.Request, MigrationDonor> newDonor, MigrationRecipient recipient) {
-this.jobs = jobs;
-this.source = source;
-this.refresher = refresher;
-this.newDonor = newDonor;
-this.recipient = recipient;
-}
+    public Mover(
+            CopyJobs jobs,
+            CopySource source,
+            PlacementRefresher refresher,
+            Function<MigrationDonor.Request, MigrationDonor> newDonor,
+            MigrationRecipient recipient) {
+        this.jobs = jobs;
+        this.source = source;
+        this.refresher = refresher;
+        this.newDonor = newDonor;
+        this.recipient = recipient;
+    }
 
-/** Starts the background work of a primary. */
-public void start() {
-recipient.startCleaner();
-}
+    /** Starts the background work of a primary. */
+    public void start() {
+        recipient.startCleaner();
+    }
 
-/** Returns how many migrations this shard can take part in now, up to the configured number. */
+    /** Returns how many migrations this shard can take part in now, up to the configured number. */
     public int capacity(int configured) {
         boolean allowed =
                 DataFormat.CONCURRENT_MIGRATIONS.isAllowedIn(source.units().format());
@@ -96,7 +101,8 @@ recipient.startCleaner();
                 CommandSpec.internal(MoveRangeRequest.NAME, CommandRequirements.Kind.CONTROL, MoveRangeRequest::parse)
                         .handle(this::move),
                 CommandSpec.internal(ReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, ReceiveRequest::parse)
-                        .handle((request, operation) -> recipient.receive(request, operation).toBson()),
+                        .handle((request, operation) ->
+                                recipient.receive(request, operation).toBson()),
                 CommandSpec.internal(MovePageRequest.NAME, CommandRequirements.Kind.CONTROL, MovePageRequest::parse)
                         .handleRaw((request, _) ->
                                 feed(request.plan()).documents(request.after()).toRaw()),
@@ -110,8 +116,8 @@ recipient.startCleaner();
                                 .toRaw()),
                 CommandSpec.internal(
                                 SessionPartsRequest.NAME, CommandRequirements.Kind.CONTROL, SessionPartsRequest::parse)
-                        .handleRaw((request, _) ->
-                                SessionFeed.overflow(source, jobs.limits(), request).toRaw()),
+                        .handleRaw((request, _) -> SessionFeed.overflow(source, jobs.limits(), request)
+                                .toRaw()),
                 CommandSpec.internal(
                                 ReceiveFailedRequest.NAME,
                                 CommandRequirements.Kind.CONTROL,
@@ -120,15 +126,14 @@ recipient.startCleaner();
                 CommandSpec.internal(ReceivedRequest.NAME, CommandRequirements.Kind.CONTROL, ReceivedRequest::parse)
                         .handle((request, operation) -> {
                             recipient.commit(request.plan(), operation);
-return new BsonDocument();
+                            return new BsonDocument();
                         }),
                 CommandSpec.internal(
                                 AbortReceiveRequest.NAME, CommandRequirements.Kind.CONTROL, AbortReceiveRequest::parse)
-                        .handle((request, operation) ->
-                                {
-recipient.abort(request.plan().id(), operation);
-return new BsonDocument();
-}));
+                        .handle((request, operation) -> {
+                            recipient.abort(request.plan().id(), operation);
+                            return new BsonDocument();
+                        }));
     }
 
     static KeyRange range(ShardKey key, MovePlan plan) {
@@ -182,46 +187,51 @@ return new BsonDocument();
     }
 
     /** A migration with a state document resumes even if its collection is gone, because it must clean up. */
-private MigrationDonor createDonor(MoveRangeRequest request) {
-MovePlan plan = request.plan();
-KeyRange range = MIGRATION_DONORS.find(source.snapshots(), plan.id()).map(stored -> stored.migration().range()).orElseGet(() -> plannedRange(plan));
-MigrationDonor donor = newDonor.apply(new MigrationDonor.Request(plan, range, request.toHosts(), criticalSectionTurn));
-donors.put(plan.id(), donor);
-return donor;
-}
+    private MigrationDonor createDonor(MoveRangeRequest request) {
+        MovePlan plan = request.plan();
+        KeyRange range = MIGRATION_DONORS
+                .find(source.snapshots(), plan.id())
+                .map(stored -> stored.migration().range())
+                .orElseGet(() -> plannedRange(plan));
+        MigrationDonor donor =
+                newDonor.apply(new MigrationDonor.Request(plan, range, request.toHosts(), criticalSectionTurn));
+        donors.put(plan.id(), donor);
+        return donor;
+    }
 
-private KeyRange plannedRange(MovePlan plan) {
-RoutingReply routing = refresher.refresh(plan.namespace(), jobs.operation("moveRange"));
-if (!routing.tracks(plan.uuid())) {
-throw NAMESPACE_NOT_SHARDED.because("'%s' was dropped or recreated after the migration was planned", plan.namespace());
-}
-return range(routing.table().orElseThrow().key(), plan);
-}
+    private KeyRange plannedRange(MovePlan plan) {
+        RoutingReply routing = refresher.refresh(plan.namespace(), jobs.operation("moveRange"));
+        if (!routing.tracks(plan.uuid())) {
+            throw NAMESPACE_NOT_SHARDED.because(
+                    "'%s' was dropped or recreated after the migration was planned", plan.namespace());
+        }
+        return range(routing.table().orElseThrow().key(), plan);
+    }
 
-private MigrationFeed feed(UUID plan) {
-return donor(plan).feed();
-}
+    private MigrationFeed feed(UUID plan) {
+        return donor(plan).feed();
+    }
 
-private MigrationDonor donor(UUID plan) {
-MigrationDonor donor = donors.get(plan);
-if (donor == null) {
-// A transient error, because the job may be about to start again.
-throw HOST_UNREACHABLE.because("Migration %s is not running on this shard", plan);
-}
-return donor;
-}
+    private MigrationDonor donor(UUID plan) {
+        MigrationDonor donor = donors.get(plan);
+        if (donor == null) {
+            // A transient error, because the job may be about to start again.
+            throw HOST_UNREACHABLE.because("Migration %s is not running on this shard", plan);
+        }
+        return donor;
+    }
 
-private BsonDocument failed(ReceiveFailedRequest request, Operation operation) {
-donor(request.plan()).recipientFailed(CommandException.fromReply(request.error()));
-return new BsonDocument();
-}
+    private BsonDocument failed(ReceiveFailedRequest request, Operation operation) {
+        donor(request.plan()).recipientFailed(CommandException.fromReply(request.error()));
+        return new BsonDocument();
+    }
 
-/** Describes the running outgoing migrations, for {@code $currentOp}. */
-public List<BsonDocument> shown() {
-return donors.values().stream().map(this::shown).toList();
-}
+    /** Describes the running outgoing migrations, for {@code $currentOp}. */
+    public List<BsonDocument> shown() {
+        return donors.values().stream().map(this::shown).toList();
+    }
 
-private BsonDocument shown(MigrationDonor donor) {
+    private BsonDocument shown(MigrationDonor donor) {
         MovePlan plan = donor.plan();
         BsonDocument row = new BsonDocument("desc", new BsonString("moveChunk " + plan.id()))
                 .append("op", new BsonString("command"))

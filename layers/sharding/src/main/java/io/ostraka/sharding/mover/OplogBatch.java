@@ -53,9 +53,10 @@ public final class OplogBatch {
             int skip,
             int maxBytes,
             SessionFeed sessions,
-            MoveLimits limits, int format,
+            MoveLimits limits,
+            int format,
             BiConsumer<OplogBatch, OplogRow> translator) {
-        
+
         boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(format);
         try (OplogReader reader = new OplogReader(snapshot, after + 1, skip)) {
             OplogBatch batch = new OplogBatch(sessions.new OfRows(snapshot));

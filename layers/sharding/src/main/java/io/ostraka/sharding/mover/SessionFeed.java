@@ -28,7 +28,8 @@ public final class SessionFeed {
     /** Records in one answer. */
     private static final int SESSIONS_MAX = 1_000;
 
-    private final CopySource source; private final MoveLimits limits;
+    private final CopySource source;
+    private final MoveLimits limits;
     private final UUID collection;
 
     private final boolean toSelf;
@@ -36,7 +37,8 @@ public final class SessionFeed {
     /** A shard that copies to itself has the results already, and only adds the copy to each record's collections. */
     public SessionFeed(CopySource source, MoveLimits limits, UUID collection, boolean toSelf) {
         this.toSelf = toSelf;
-        this.source = source; this.limits = limits;
+        this.source = source;
+        this.limits = limits;
         this.collection = collection;
     }
 

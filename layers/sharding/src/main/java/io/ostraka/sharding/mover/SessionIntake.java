@@ -28,14 +28,17 @@ final class SessionIntake {
     /** The number of a txnNumber's parts that have been merged. */
     private record Progress(long number, int parts) {}
 
-    private final CopyJobs jobs; private final SessionWriter sessions;
+    private final CopyJobs jobs;
+    private final SessionWriter sessions;
     private final Optional<UUID> newUuid;
     private final Function<BsonDocument, RawDocument> donor;
     private final SequencedMap<RawDocument, Progress> merged = new LinkedHashMap<>();
 
     /** {@code newUuid} is added to the collections that each session has written. */
-    SessionIntake(CopyJobs jobs, SessionWriter sessions, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
-        this.jobs = jobs; this.sessions = sessions;
+    SessionIntake(
+            CopyJobs jobs, SessionWriter sessions, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
+        this.jobs = jobs;
+        this.sessions = sessions;
         this.newUuid = newUuid;
         this.donor = donor;
     }

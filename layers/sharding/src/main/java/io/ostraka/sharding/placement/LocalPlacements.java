@@ -210,7 +210,8 @@ public final class LocalPlacements {
         }
         return Stream.concat(
                         StateCollection.RESHARD_DONORS.all(snapshot).stream().map(ReshardDonorDocument::plan),
-                        StateCollection.RESHARD_RECIPIENTS.all(snapshot).stream().map(ReshardRecipientDocument::plan))
+                        StateCollection.RESHARD_RECIPIENTS.all(snapshot).stream()
+                                .map(ReshardRecipientDocument::plan))
                 .filter(plan -> plan.newUuid().equals(current))
                 .findFirst();
     }
@@ -226,10 +227,14 @@ public final class LocalPlacements {
         Departures.record(writer(operation), namespace.toString(), operation);
         List<Namespace> locked = List.of(namespace, StateCollection.MIGRATION_RECIPIENTS.namespace());
         boolean dropped = writer(operation)
-                .run(locked, List.of(), operation, evaluation -> PlacementTransitions.abandonedCopy(
-                                LocalPlacement.of(evaluation.snapshot(), namespace), routing)
-                        .map(drop -> apply(evaluation, namespace, drop))
-                        .orElse(false));
+                .run(
+                        locked,
+                        List.of(),
+                        operation,
+                        evaluation -> PlacementTransitions.abandonedCopy(
+                                        LocalPlacement.of(evaluation.snapshot(), namespace), routing)
+                                .map(drop -> apply(evaluation, namespace, drop))
+                                .orElse(false));
         if (dropped) {
             LogEvent.log(
                     LOG.atInfo(),
@@ -266,12 +271,11 @@ public final class LocalPlacements {
 
     /** Commits a holder's event, and returns whether it changed anything. Writes to the collection continue meanwhile. */
     boolean commit(Holder holder, PlacementEvent event, Consumer<Snapshot> precondition, Operation operation) {
-        List<Namespace> stateCollections =
-                switch (holder) {
-                    case Holder.Ddl _ -> List.of();
-                    case Holder.Migration _ -> List.of(StateCollection.MIGRATION_DONORS.namespace());
-                    case Holder.Resharding _ -> List.of(StateCollection.RESHARD_DONORS.namespace());
-                };
+        List<Namespace> stateCollections = switch (holder) {
+            case Holder.Ddl _ -> List.of();
+            case Holder.Migration _ -> List.of(StateCollection.MIGRATION_DONORS.namespace());
+            case Holder.Resharding _ -> List.of(StateCollection.RESHARD_DONORS.namespace());
+        };
         while (true) {
             Namespace name = currentName(snapshots.catalog(), holder).orElse(holder.namespace());
             Optional<Boolean> changed = atomicWrite.run(stateCollections, List.of(name), operation, evaluation -> {

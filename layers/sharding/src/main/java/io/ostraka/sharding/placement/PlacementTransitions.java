@@ -148,7 +148,8 @@ final class PlacementTransitions {
     }
 
     private static List<PlacementChange> untrack(Filtered state, boolean endsDdl) {
-        // Without the ownership, orphans would count as an unsharded collection, and movePrimary would copy it over the real one.
+        // Without the ownership, orphans would count as an unsharded collection, and movePrimary would copy it over the
+        // real one.
         boolean keepsOrphans =
                 state.ownership().owned().isEmpty() && state.totals().unowned() > 0;
         boolean awaitsDdl = state instanceof Prepared && !endsDdl;
@@ -161,8 +162,7 @@ final class PlacementTransitions {
      */
     private static List<PlacementChange> yieldName(Present state, RoutingTable table, Refresh refresh) {
         return state instanceof Prepared && refresh.endsDdl()
-                ? List.of(
-                        new SetOwnership(Ownership.of(table.key(), table.versionOf(refresh.shard()), KeyRanges.NONE)))
+                ? List.of(new SetOwnership(Ownership.of(table.key(), table.versionOf(refresh.shard()), KeyRanges.NONE)))
                 : List.of();
     }
 

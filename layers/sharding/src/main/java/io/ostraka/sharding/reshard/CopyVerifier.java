@@ -44,7 +44,9 @@ final class CopyVerifier implements AutoCloseable {
 
     private static final int MAX_ID_CHARS = 200;
 
-    private final CopyJobs jobs; private final Snapshots snapshots; private final RangeDeleter deleter;
+    private final CopyJobs jobs;
+    private final Snapshots snapshots;
+    private final RangeDeleter deleter;
     private final ReshardPlan plan;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CopySnapshot scanning;
@@ -54,7 +56,9 @@ final class CopyVerifier implements AutoCloseable {
     private volatile boolean closed;
 
     CopyVerifier(CopyJobs jobs, Snapshots snapshots, RangeDeleter deleter, ReshardPlan plan) {
-        this.jobs = jobs; this.snapshots = snapshots; this.deleter = deleter;
+        this.jobs = jobs;
+        this.snapshots = snapshots;
+        this.deleter = deleter;
         this.plan = plan;
     }
 

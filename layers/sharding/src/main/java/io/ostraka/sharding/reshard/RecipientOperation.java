@@ -46,7 +46,8 @@ final class RecipientOperation implements ReshardStream.Owner {
 
     private static final int SUSPECT_OVERHEAD_BYTES = 80;
 
-    private final CopyJobs jobs; private final CopyTarget target;
+    private final CopyJobs jobs;
+    private final CopyTarget target;
     private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
     private final Task scanner;
@@ -61,8 +62,10 @@ final class RecipientOperation implements ReshardStream.Owner {
     private volatile @Nullable CommandException failure;
     private volatile boolean stopped;
 
-    RecipientOperation(CopyJobs jobs, CopyTarget target, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
-        this.jobs = jobs; this.target = target;
+    RecipientOperation(
+            CopyJobs jobs, CopyTarget target, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
+        this.jobs = jobs;
+        this.target = target;
         this.request = request;
         began = jobs.clock().nanos();
         scanner = jobs.term().task("reshard " + request.plan().id() + " duplicates");

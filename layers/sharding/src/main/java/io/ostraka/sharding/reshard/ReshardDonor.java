@@ -52,52 +52,74 @@ import org.slf4j.LoggerFactory;
 public final class ReshardDonor {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
 
-    private final CopyJobs jobs; private final CopySource source; private final AtomicWrite atomicWrite; private final LocalPlacements placements; private final PlacementRefresher refresher;
+    private final CopyJobs jobs;
+    private final CopySource source;
+    private final AtomicWrite atomicWrite;
+    private final LocalPlacements placements;
+    private final PlacementRefresher refresher;
     private final Map<UUID, DonorOperation> known = new ConcurrentHashMap<>();
 
-    public ReshardDonor(CopyJobs jobs, CopySource source, AtomicWrite atomicWrite, LocalPlacements placements, PlacementRefresher refresher) {
-        this.jobs = jobs; this.source = source; this.atomicWrite = atomicWrite; this.placements = placements; this.refresher = refresher;
+    public ReshardDonor(
+            CopyJobs jobs,
+            CopySource source,
+            AtomicWrite atomicWrite,
+            LocalPlacements placements,
+            PlacementRefresher refresher) {
+        this.jobs = jobs;
+        this.source = source;
+        this.atomicWrite = atomicWrite;
+        this.placements = placements;
+        this.refresher = refresher;
     }
 
     /** Ends the critical sections of an earlier primary. Their coordinators retry. */
     void start() {
         for (ReshardDonorDocument donor : RESHARD_DONORS.all(source.snapshots())) {
-if (donor.state() == ReshardDonorState.BLOCKED) {
-expire(donor.id(), donor.attempt());
-}
-}
-}
+            if (donor.state() == ReshardDonorState.BLOCKED) {
+                expire(donor.id(), donor.attempt());
+            }
+        }
+    }
 
-/** For {@code $currentOp}. */
-List<BsonDocument> shown() {
-return RESHARD_DONORS.all(source.snapshots()).stream().map(donor -> {
-String state = donor.state() == ReshardDonorState.FOLLOWING ? "donating-initial-data" : "blocking-writes";
-BsonDocument shown = donor.plan().shown("ReshardingDonorService", jobs.clock().wallMillis()).append("donorState", new BsonString(state));
-shown.putAll(jobs.counters().waits(donor.namespace()));
-return shown;
-}).toList();
-}
+    /** For {@code $currentOp}. */
+    List<BsonDocument> shown() {
+        return RESHARD_DONORS.all(source.snapshots()).stream()
+                .map(donor -> {
+                    String state =
+                            donor.state() == ReshardDonorState.FOLLOWING ? "donating-initial-data" : "blocking-writes";
+                    BsonDocument shown = donor.plan()
+                            .shown("ReshardingDonorService", jobs.clock().wallMillis())
+                            .append("donorState", new BsonString(state));
+                    shown.putAll(jobs.counters().waits(donor.namespace()));
+                    return shown;
+                })
+                .toList();
+    }
 
-/** Returns an operation's state, or throws a transient error if this shard is not its donor. */
-private DonorOperation donated(UUID id) {
-return known.computeIfAbsent(id, _ -> {
-ReshardPlan plan = RESHARD_DONORS.find(source.snapshots(), id).orElseThrow(() -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id)).plan();
-jobs.counters().reshards(plan.namespace());
-return new DonorOperation(plan, /* trial= */ false, jobs.clock());
-});
-}
+    /** Returns an operation's state, or throws a transient error if this shard is not its donor. */
+    private DonorOperation donated(UUID id) {
+        return known.computeIfAbsent(id, _ -> {
+            ReshardPlan plan = RESHARD_DONORS
+                    .find(source.snapshots(), id)
+                    .orElseThrow(() -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id))
+                    .plan();
+            jobs.counters().reshards(plan.namespace());
+            return new DonorOperation(plan, /* trial= */ false, jobs.clock());
+        });
+    }
 
-/** Returns the feed from which a recipient copies. */
-ReshardFeed feed(UUID id, ShardId recipient, ShardId self) {
-return new ReshardFeed(jobs, source, donated(id), recipient, self);
-}
+    /** Returns the feed from which a recipient copies. */
+    ReshardFeed feed(UUID id, ShardId recipient, ShardId self) {
+        return new ReshardFeed(jobs, source, donated(id), recipient, self);
+    }
 
-/** Returns a feed for one batch of a dry run, which stores nothing on the donor. */
-ReshardFeed trialFeed(ReshardPlan plan, ShardId recipient, ShardId self) {
-return new ReshardFeed(jobs, source, new DonorOperation(plan, /* trial= */ true, jobs.clock()), recipient, self);
-}
+    /** Returns a feed for one batch of a dry run, which stores nothing on the donor. */
+    ReshardFeed trialFeed(ReshardPlan plan, ShardId recipient, ShardId self) {
+        return new ReshardFeed(
+                jobs, source, new DonorOperation(plan, /* trial= */ true, jobs.clock()), recipient, self);
+    }
 
-/** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
+    /** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */
     Optional<DonateReply> donate(ReshardPlan plan, ShardId self, Operation operation) {
         if (plan.reversal().isPresent()
                 && !DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(source.units().format())) {
@@ -108,16 +130,21 @@ return new ReshardFeed(jobs, source, new DonorOperation(plan, /* trial= */ true,
         var _ = refresher.refresh(plan.namespace(), operation);
         return atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), operation, evaluation -> {
             Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.snapshot());
-            if (reply.isPresent() && RESHARD_DONORS.find(evaluation.snapshot(), plan.id()).isEmpty()) {
-RESHARD_DONORS.put(evaluation, ReshardDonorDocument.start(plan, reply.get().donor().t0()));
-}
-return reply;
+            if (reply.isPresent()
+                    && RESHARD_DONORS.find(evaluation.snapshot(), plan.id()).isEmpty()) {
+                RESHARD_DONORS.put(
+                        evaluation,
+                        ReshardDonorDocument.start(plan, reply.get().donor().t0()));
+            }
+            return reply;
         });
     }
 
     /** Describes this shard's part of the collection, if it owns chunks. With {@code convertsIndexes}, any unique index is accepted. */
     static Optional<DonateReply> describe(ReshardPlan plan, boolean convertsIndexes, ShardId self, Snapshot snapshot) {
-        long start = RESHARD_DONORS.find(snapshot, plan.id()).map(ReshardDonorDocument::startTime)
+        long start = RESHARD_DONORS
+                .find(snapshot, plan.id())
+                .map(ReshardDonorDocument::startTime)
                 .orElse(snapshot.time());
         return snapshot.find(plan.namespace())
                 .filter(found -> found.uuid().equals(plan.uuid())
@@ -136,17 +163,21 @@ return reply;
     /** Lets the oplog be truncated up to the position that all recipients have stored. */
     void acknowledge(UUID id, ShardId recipient, long stored) {
         OptionalLong earliest = donated(id).acknowledge(recipient, stored);
-if (earliest.isEmpty()) {
-return;
-}
-var _ = atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), jobs.operation("reshardCollection"), evaluation -> {
-RESHARD_DONORS.find(evaluation.snapshot(), id).filter(donor -> donor.startTime() < earliest.getAsLong())
-.ifPresent(donor -> RESHARD_DONORS.put(evaluation, donor.withStartTime(earliest.getAsLong())));
-return true;
-});
-}
+        if (earliest.isEmpty()) {
+            return;
+        }
+        var _ = atomicWrite.run(
+                List.of(RESHARD_DONORS.namespace()), List.of(), jobs.operation("reshardCollection"), evaluation -> {
+                    RESHARD_DONORS
+                            .find(evaluation.snapshot(), id)
+                            .filter(donor -> donor.startTime() < earliest.getAsLong())
+                            .ifPresent(
+                                    donor -> RESHARD_DONORS.put(evaluation, donor.withStartTime(earliest.getAsLong())));
+                    return true;
+                });
+    }
 
-/** Returns the collection's indexes, and one for the new key. */
+    /** Returns the collection's indexes, and one for the new key. */
     private static BsonArray indexesOfCopy(ReshardPlan plan, boolean convertsIndexes, CollectionEntry entry) {
         if (entry.indexes().stream().anyMatch(index -> !index.isReady())) {
             throw BACKGROUND_OPERATION_IN_PROGRESS_FOR_NAMESPACE.because(
@@ -200,78 +231,85 @@ return true;
     BlockReply block(UUID id, int attempt, long millis, Operation operation) {
         DonorOperation donated = donated(id);
         Deadline deadline = Deadline.in(jobs.clock(), millis);
-long began = jobs.clock().nanos();
-CriticalSection section = criticalSection(donated, attempt);
-if (section.blockWrites(operation)) {
-donated.blocksSince(began);
-jobs.term().task("unblock " + id).start(Trigger.after(Duration.ofNanos(deadline.nanosLeft())), _ -> {
-expire(id, attempt);
-return Trigger.DONE;
-});
-}
-try {
-section.drainWrites(deadline);
-} catch (CommandException e) {
-expire(id, attempt); // A retry of this request may have led to the commit.
-throw e.code() == MAX_TIME_MS_EXPIRED ? Holder.Resharding.timedOut() : e;
-}
-try (Snapshot snapshot = source.snapshots().open()) {
-CollectionEntry entry = snapshot.catalog().find(donated.plan().uuid()).orElseThrow(Holder.Resharding::timedOut);
-donated.blockAt(snapshot.time());
-return new BlockReply(snapshot.time(), snapshot.totals(entry).ownedSum());
-}
-}
+        long began = jobs.clock().nanos();
+        CriticalSection section = criticalSection(donated, attempt);
+        if (section.blockWrites(operation)) {
+            donated.blocksSince(began);
+            jobs.term().task("unblock " + id).start(Trigger.after(Duration.ofNanos(deadline.nanosLeft())), _ -> {
+                expire(id, attempt);
+                return Trigger.DONE;
+            });
+        }
+        try {
+            section.drainWrites(deadline);
+        } catch (CommandException e) {
+            expire(id, attempt); // A retry of this request may have led to the commit.
+            throw e.code() == MAX_TIME_MS_EXPIRED ? Holder.Resharding.timedOut() : e;
+        }
+        try (Snapshot snapshot = source.snapshots().open()) {
+            CollectionEntry entry =
+                    snapshot.catalog().find(donated.plan().uuid()).orElseThrow(Holder.Resharding::timedOut);
+            donated.blockAt(snapshot.time());
+            return new BlockReply(snapshot.time(), snapshot.totals(entry).ownedSum());
+        }
+    }
 
-/** Blocks reads too. From now on only the coordinator can end the critical section. */
-void decide(UUID id, int attempt, Operation operation) {
-criticalSection(donated(id), attempt).blockReads(operation);
-}
+    /** Blocks reads too. From now on only the coordinator can end the critical section. */
+    void decide(UUID id, int attempt, Operation operation) {
+        criticalSection(donated(id), attempt).blockReads(operation);
+    }
 
-/** Ends the critical section, and rejects later requests of this attempt. */
-void unblock(UUID id, int attempt, Operation operation) {
-DonorOperation donated = donated(id);
-var _ = criticalSection(donated, attempt).release(CriticalSection.Exit.RETRY, operation);
-donated.blockAt(-1);
-}
+    /** Ends the critical section, and rejects later requests of this attempt. */
+    void unblock(UUID id, int attempt, Operation operation) {
+        DonorOperation donated = donated(id);
+        var _ = criticalSection(donated, attempt).release(CriticalSection.Exit.RETRY, operation);
+        donated.blockAt(-1);
+    }
 
-/** Ends an attempt's critical section, unless the coordinator has decided to commit. */
-private void expire(UUID id, int attempt) {
-try {
-DonorOperation donated = donated(id);
-if (criticalSection(donated, attempt).release(CriticalSection.Exit.EXPIRED, jobs.operation("reshardCollection"))) {
-donated.blockAt(-1);
-LogEvent.log(LOG.atInfo(), 20_000_057, "Unblocking writes to {namespace}: the resharding critical section timed out", donated.plan().namespace());
-}
-} catch (CommandException e) {
-// The operation has ended, or the next primary will unblock.
-LOG.debug("not unblocked: {}", e.getMessage());
-}
-}
+    /** Ends an attempt's critical section, unless the coordinator has decided to commit. */
+    private void expire(UUID id, int attempt) {
+        try {
+            DonorOperation donated = donated(id);
+            if (criticalSection(donated, attempt)
+                    .release(CriticalSection.Exit.EXPIRED, jobs.operation("reshardCollection"))) {
+                donated.blockAt(-1);
+                LogEvent.log(
+                        LOG.atInfo(),
+                        20_000_057,
+                        "Unblocking writes to {namespace}: the resharding critical section timed out",
+                        donated.plan().namespace());
+            }
+        } catch (CommandException e) {
+            // The operation has ended, or the next primary will unblock.
+            LOG.debug("not unblocked: {}", e.getMessage());
+        }
+    }
 
-private CriticalSection criticalSection(DonorOperation donated, int attempt) {
-ReshardPlan plan = donated.plan();
-return placements.criticalSection(new Holder.Resharding(plan.id(), plan.namespace(), plan.uuid(), attempt));
-}
+    private CriticalSection criticalSection(DonorOperation donated, int attempt) {
+        ReshardPlan plan = donated.plan();
+        return placements.criticalSection(new Holder.Resharding(plan.id(), plan.namespace(), plan.uuid(), attempt));
+    }
 
-/** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
-void dropReplaced(ReshardPlan plan, Operation operation) {
-if (source.snapshots().catalog().find(plan.uuid()).isEmpty()) {
-return;
-}
-// Refresh first, so that a stale router is redirected instead of finding no collection.
-var _ = refresher.refresh(plan.namespace(), operation);
-var _ = placements.dropLeftover(plan.namespace(), plan.uuid(), Leftover.RESHARDED, operation);
-}
+    /** After the commit, drops the original from a shard that owned no chunks. Its old UUID would make migrations here fail. */
+    void dropReplaced(ReshardPlan plan, Operation operation) {
+        if (source.snapshots().catalog().find(plan.uuid()).isEmpty()) {
+            return;
+        }
+        // Refresh first, so that a stale router is redirected instead of finding no collection.
+        var _ = refresher.refresh(plan.namespace(), operation);
+        var _ = placements.dropLeftover(plan.namespace(), plan.uuid(), Leftover.RESHARDED, operation);
+    }
 
-/** Deletes the operation's state and unblocks writes. */
-void forget(ReshardPlan plan, Operation operation) {
-Optional<ReshardDonorDocument> stored = RESHARD_DONORS.find(source.snapshots(), plan.id());
-if (stored.isPresent()) {
-var _ = criticalSection(donated(plan.id()), stored.get().attempt()).release(CriticalSection.Exit.ABORT, operation);
-RESHARD_DONORS.delete(atomicWrite, plan.id(), operation);
-}
-Optional<DonorOperation> gone = Optional.ofNullable(known.remove(plan.id()));
-if (stored.isEmpty()) {
+    /** Deletes the operation's state and unblocks writes. */
+    void forget(ReshardPlan plan, Operation operation) {
+        Optional<ReshardDonorDocument> stored = RESHARD_DONORS.find(source.snapshots(), plan.id());
+        if (stored.isPresent()) {
+            var _ = criticalSection(donated(plan.id()), stored.get().attempt())
+                    .release(CriticalSection.Exit.ABORT, operation);
+            RESHARD_DONORS.delete(atomicWrite, plan.id(), operation);
+        }
+        Optional<DonorOperation> gone = Optional.ofNullable(known.remove(plan.id()));
+        if (stored.isEmpty()) {
             // The commit has just deleted the document, and ended the critical section.
             gone.ifPresent(donated -> donated.blockedSince()
                     .ifPresent(since ->

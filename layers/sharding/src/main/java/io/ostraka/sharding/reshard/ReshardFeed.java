@@ -36,14 +36,16 @@ final class ReshardFeed extends CopyFeed {
     /** One request is open for each pair of shards. This keeps a donor's rate of empty replies constant as recipients are added. */
     private static final long POLL_MILLIS_PER_RECIPIENT = 30;
 
-    private final CopyJobs jobs; private final CopySource source;
+    private final CopyJobs jobs;
+    private final CopySource source;
     private final DonorOperation donor;
     private final ShardId recipient;
     private final KeyRanges ranges;
 
     ReshardFeed(CopyJobs jobs, CopySource source, DonorOperation donor, ShardId recipient, ShardId self) {
         super(jobs, source, donor.plan().namespace(), donor.plan().uuid(), recipient.equals(self));
-        this.jobs = jobs; this.source = source;
+        this.jobs = jobs;
+        this.source = source;
         this.donor = donor;
         this.recipient = recipient;
         ranges = donor.rangesOf(recipient);

@@ -42,14 +42,31 @@ public final class ReshardRecipient implements AutoCloseable {
     /** The timeout for {@link #beginning}. */
     private static final long BEGINNING_NANOS = 30_000_000_000L;
 
-    private final CopyJobs jobs; private final CopyPeers peers; private final CopyTarget target; private final AtomicWrite atomicWrite; private final CollectionWriter collections; private final Ids ids;
+    private final CopyJobs jobs;
+    private final CopyPeers peers;
+    private final CopyTarget target;
+    private final AtomicWrite atomicWrite;
+    private final CollectionWriter collections;
+    private final Ids ids;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
     /** Serializes the start and the cleanup of operations. */
     private final ReentrantLock beginning = new ReentrantLock();
 
-    public ReshardRecipient(CopyJobs jobs, CopyPeers peers, CopyTarget target, AtomicWrite atomicWrite, CollectionWriter collections, Ids ids, Supplier<Optional<ShardIdentity>> identity) {
-        this.jobs = jobs; this.peers = peers; this.target = target; this.atomicWrite = atomicWrite; this.collections = collections; this.ids = ids;
+    public ReshardRecipient(
+            CopyJobs jobs,
+            CopyPeers peers,
+            CopyTarget target,
+            AtomicWrite atomicWrite,
+            CollectionWriter collections,
+            Ids ids,
+            Supplier<Optional<ShardIdentity>> identity) {
+        this.jobs = jobs;
+        this.peers = peers;
+        this.target = target;
+        this.atomicWrite = atomicWrite;
+        this.collections = collections;
+        this.ids = ids;
         this.identity = identity;
     }
 
@@ -122,18 +139,19 @@ public final class ReshardRecipient implements AutoCloseable {
     }
 
     /** Measures the cloning rate for a dry run. */
-TrialReply trial(ReshardReceiveRequest request, Operation operation) {
-return new TrialClone(jobs, collections, target.documents(), peers.shards(), request, self(), ids.uuid()).run(operation);
-}
+    TrialReply trial(ReshardReceiveRequest request, Operation operation) {
+        return new TrialClone(jobs, collections, target.documents(), peers.shards(), request, self(), ids.uuid())
+                .run(operation);
+    }
 
-/** Drops, in the background, the trial collections of an earlier primary. */
-void dropTrials() {
-for (Namespace leftover : TrialClone.collections(target.snapshots())) {
-jobs.term().task("trial-clone-cleanup").once(_ -> TrialClone.drop(jobs, collections, leftover));
-}
-}
+    /** Drops, in the background, the trial collections of an earlier primary. */
+    void dropTrials() {
+        for (Namespace leftover : TrialClone.collections(target.snapshots())) {
+            jobs.term().task("trial-clone-cleanup").once(_ -> TrialClone.drop(jobs, collections, leftover));
+        }
+    }
 
-private void createCopy(ReshardReceiveRequest request, Operation operation) {
+    private void createCopy(ReshardReceiveRequest request, Operation operation) {
         ReshardPlan plan = request.plan();
         Optional<CollectionEntry> left = target.snapshots()
                 .catalog()
@@ -144,9 +162,9 @@ private void createCopy(ReshardReceiveRequest request, Operation operation) {
         }
         boolean unused = collections.create(plan.hidden(), definition(request), operation);
         var _ = RESHARD_RECIPIENTS.putIfAbsent(atomicWrite, new ReshardRecipientDocument(plan), operation);
-}
+    }
 
-/** Waits for each donor's last write, and returns the copy's checksum. Throws ReshardingCriticalSectionTimeout. */
+    /** Waits for each donor's last write, and returns the copy's checksum. Throws ReshardingCriticalSectionTimeout. */
     BsonDocument drain(UUID id, Map<ShardId, Long> at, long millis, Operation operation) {
         RecipientOperation copy = copies.get(id);
         if (copy == null) {
@@ -183,7 +201,7 @@ private void createCopy(ReshardReceiveRequest request, Operation operation) {
                 }
             }
             RESHARD_RECIPIENTS.delete(atomicWrite, plan.id(), operation);
-} finally {
+        } finally {
             beginning.unlock();
         }
     }

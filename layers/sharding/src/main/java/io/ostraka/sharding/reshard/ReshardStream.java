@@ -47,7 +47,8 @@ final class ReshardStream extends CopyStream {
         void failed(CommandException error);
     }
 
-    private final CopyJobs jobs; private final CopyTarget target;
+    private final CopyJobs jobs;
+    private final CopyTarget target;
     private final ShardClients peers;
     private final ReshardPlan plan;
     private final Donor donor;
@@ -63,17 +64,21 @@ final class ReshardStream extends CopyStream {
     private Deadline nextAcknowledgment;
 
     ReshardStream(
-            CopyJobs jobs, CopyTarget target,
+            CopyJobs jobs,
+            CopyTarget target,
             ShardClients peers,
             ReshardReceiveRequest request,
             int donorIndex,
             ShardId self,
             Owner owner) {
-        super(jobs, target,
+        super(
+                jobs,
+                target,
                 "reshard " + request.plan().id() + " from donor " + donorIndex,
                 Optional.of(request.plan().newUuid()),
                 MAX_FAILURES);
-        this.jobs = jobs; this.target = target;
+        this.jobs = jobs;
+        this.target = target;
         this.peers = peers;
         this.self = self;
         this.owner = owner;

@@ -54,27 +54,40 @@ import org.bson.BsonDocument;
 
 /** A shard's resharding commands, as donor and as recipient. */
 public final class Resharder implements AutoCloseable {
-    private final CopyJobs jobs; private final CopyPeers peers; private final Snapshots snapshots; private final RangeDeleter deleter;
+    private final CopyJobs jobs;
+    private final CopyPeers peers;
+    private final Snapshots snapshots;
+    private final RangeDeleter deleter;
     private final ReshardDonor donor;
     private final KeySample sample;
     private final ReentrantLock lifecycle = new ReentrantLock();
     private final Map<UUID, CopyVerifier> verifiers = new ConcurrentHashMap<>();
     private final ReshardRecipient recipient;
 
-    public Resharder(CopyJobs jobs, CopyPeers peers, Snapshots snapshots, RangeDeleter deleter, ReshardDonor donor, ReshardRecipient recipient, KeySample sample) {
-this.jobs = jobs; this.peers = peers; this.snapshots = snapshots; this.deleter = deleter;
-this.donor = donor;
-this.recipient = recipient;
-this.sample = sample;
-}
+    public Resharder(
+            CopyJobs jobs,
+            CopyPeers peers,
+            Snapshots snapshots,
+            RangeDeleter deleter,
+            ReshardDonor donor,
+            ReshardRecipient recipient,
+            KeySample sample) {
+        this.jobs = jobs;
+        this.peers = peers;
+        this.snapshots = snapshots;
+        this.deleter = deleter;
+        this.donor = donor;
+        this.recipient = recipient;
+        this.sample = sample;
+    }
 
-/** Starts the recovery of a new primary. */
-public void start() {
-jobs.term().task("resharding-recovery").once(_ -> donor.start());
-recipient.dropTrials();
-}
+    /** Starts the recovery of a new primary. */
+    public void start() {
+        jobs.term().task("resharding-recovery").once(_ -> donor.start());
+        recipient.dropTrials();
+    }
 
-public List<Command<?>> commands() {
+    public List<Command<?>> commands() {
         return List.of(
                 step(
                         ReshardDonateRequest.NAME,
@@ -104,13 +117,13 @@ public List<Command<?>> commands() {
                 step(
                         TrialRequest.NAME,
                         TrialRequest::parse,
-                        (request, operation) -> recipient.trial(request.receive(), operation)
-                                .toBson()),
+                        (request, operation) ->
+                                recipient.trial(request.receive(), operation).toBson()),
                 CommandSpec.internal(TrialBatchRequest.NAME, CommandRequirements.Kind.CONTROL, TrialBatchRequest::parse)
-                        .handleRaw((request, operation) -> donor.trialFeed(request.plan(), request.to(),
-                                        recipient.self())
-                                .documents(request.after(), operation)
-                                .toRaw()),
+                        .handleRaw(
+                                (request, operation) -> donor.trialFeed(request.plan(), request.to(), recipient.self())
+                                        .documents(request.after(), operation)
+                                        .toRaw()),
                 step(
                         ReshardReceiveRequest.NAME,
                         ReshardReceiveRequest::parse,
@@ -212,8 +225,9 @@ public List<Command<?>> commands() {
         jobs.term().operation().checkAlive();
         return verifiers.computeIfAbsent(plan.id(), id -> {
             try (Snapshot snapshot = snapshots.open()) {
-                if (RESHARD_DONORS.find(snapshot, id).isEmpty() && RESHARD_RECIPIENTS.find(snapshot, id).isEmpty()) {
-throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
+                if (RESHARD_DONORS.find(snapshot, id).isEmpty()
+                        && RESHARD_RECIPIENTS.find(snapshot, id).isEmpty()) {
+                    throw ErrorCode.RESHARD_COLLECTION_ABORTED.because(
                             "The resharding of '%s' has ended", plan.namespace());
                 }
             }

@@ -33,7 +33,9 @@ final class TrialClone {
     private static final long DURATION_MILLIS = 3_000;
     private static final long MAX_BYTES = 64 << 20;
 
-    private final CopyJobs jobs; private final CollectionWriter collections; private final MigrationWriter documents;
+    private final CopyJobs jobs;
+    private final CollectionWriter collections;
+    private final MigrationWriter documents;
     private final ShardClients peers;
     private final ReshardReceiveRequest request;
     private final ShardId self;
@@ -42,13 +44,21 @@ final class TrialClone {
     /** When the first batch with documents was requested. Skipping those of other recipients says nothing about the rate. */
     private final AtomicLong firstNanos = new AtomicLong(Long.MAX_VALUE);
 
-    TrialClone(CopyJobs jobs, CollectionWriter collections, MigrationWriter documents, ShardClients peers, ReshardReceiveRequest request, ShardId self, UUID id) {
-        this.jobs = jobs; this.collections = collections; this.documents = documents;
+    TrialClone(
+            CopyJobs jobs,
+            CollectionWriter collections,
+            MigrationWriter documents,
+            ShardClients peers,
+            ReshardReceiveRequest request,
+            ShardId self,
+            UUID id) {
+        this.jobs = jobs;
+        this.collections = collections;
+        this.documents = documents;
         this.peers = peers;
         this.request = request;
         this.self = self;
-        target = new Namespace(
-                request.plan().namespace().database(), PREFIX + id);
+        target = new Namespace(request.plan().namespace().database(), PREFIX + id);
     }
 
     /** Returns the collections of trials, which are leftovers on a new primary. */
@@ -85,9 +95,8 @@ final class TrialClone {
     }
 
     private void cloneFrom(int donor, Deadline end) {
-        ReshardWriter writer = documents
-                .resharding(new ReshardWriter.Stream(
-                        target, Optional.empty(), donor, request.donors().size(), Optional.empty()));
+        ReshardWriter writer = documents.resharding(new ReshardWriter.Stream(
+                target, Optional.empty(), donor, request.donors().size(), Optional.empty()));
         Optional<BsonBinary> after = Optional.empty();
         while (!end.hasPassed() && bytes.get() < MAX_BYTES) {
             long began = jobs.clock().nanos();

@@ -227,48 +227,53 @@ public final class CollectionPreparation {
      * Blocks new writes and waits for running ones. If a long write outlasts the wait, the other writers resume for as long as
      * they were blocked, and the next attempt waits longer.
      */
-private void block(SupportingIndex index, UUID uuid, long request, Operation operation) {
-Namespace namespace = index.namespace();
-CriticalSection section = placements.criticalSection(new Holder.Ddl(namespace, uuid, index.key()));
-long millis = FIRST_DRAIN_MILLIS;
-while (true) {
-var _ = section.blockWrites(snapshot -> {
-checkLatest(namespace, request);
-checkIndexes(index, uuid, snapshot);
-}, operation);
-try {
-section.drainWrites(Deadline.in(clock, millis));
-return;
-} catch (CommandException e) {
-// After a later request, the block belongs to that one.
-var _ = section.release(CriticalSection.Exit.RETRY, _ -> checkLatest(namespace, request), operation);
-if (e.code() != MAX_TIME_MS_EXPIRED) {
-throw e;
-}
-}
-operation.checkAlive();
-operation.sleep(Duration.ofMillis(millis));
-millis = Math.min(LAST_DRAIN_MILLIS, millis * 2);
-}
-}
+    private void block(SupportingIndex index, UUID uuid, long request, Operation operation) {
+        Namespace namespace = index.namespace();
+        CriticalSection section = placements.criticalSection(new Holder.Ddl(namespace, uuid, index.key()));
+        long millis = FIRST_DRAIN_MILLIS;
+        while (true) {
+            var _ = section.blockWrites(
+                    snapshot -> {
+                        checkLatest(namespace, request);
+                        checkIndexes(index, uuid, snapshot);
+                    },
+                    operation);
+            try {
+                section.drainWrites(Deadline.in(clock, millis));
+                return;
+            } catch (CommandException e) {
+                // After a later request, the block belongs to that one.
+                var _ = section.release(CriticalSection.Exit.RETRY, _ -> checkLatest(namespace, request), operation);
+                if (e.code() != MAX_TIME_MS_EXPIRED) {
+                    throw e;
+                }
+            }
+            operation.checkAlive();
+            operation.sleep(Duration.ofMillis(millis));
+            millis = Math.min(LAST_DRAIN_MILLIS, millis * 2);
+        }
+    }
 
-private static void checkIndexes(SupportingIndex index, UUID uuid, Snapshot snapshot) {
-snapshot.find(index.namespace()).filter(entry -> entry.uuid().equals(uuid)).ifPresent(entry -> {
-entry.checkNoIndexBuild("shard or move");
-boolean empty = snapshot.totals(entry).documents() == 0;
-if (!index.missing(Optional.of(entry), empty).isEmpty()) {
-throw ErrorCode.INDEX_NOT_FOUND.because("the index for the shard key was dropped during the operation");
-}
-});
-}
+    private static void checkIndexes(SupportingIndex index, UUID uuid, Snapshot snapshot) {
+        snapshot.find(index.namespace())
+                .filter(entry -> entry.uuid().equals(uuid))
+                .ifPresent(entry -> {
+                    entry.checkNoIndexBuild("shard or move");
+                    boolean empty = snapshot.totals(entry).documents() == 0;
+                    if (!index.missing(Optional.of(entry), empty).isEmpty()) {
+                        throw ErrorCode.INDEX_NOT_FOUND.because(
+                                "the index for the shard key was dropped during the operation");
+                    }
+                });
+    }
 
-/** Blocks the writers of an empty collection that is about to get chunks here, unless it is already tracked here. */
-void participate(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
-long request = begin(namespace);
-placements.joinDdl(new Holder.Ddl(namespace, uuid, key), _ -> checkLatest(namespace, request), operation);
-}
+    /** Blocks the writers of an empty collection that is about to get chunks here, unless it is already tracked here. */
+    void participate(Namespace namespace, UUID uuid, ShardKey key, Operation operation) {
+        long request = begin(namespace);
+        placements.joinDdl(new Holder.Ddl(namespace, uuid, key), _ -> checkLatest(namespace, request), operation);
+    }
 
-/**
+    /**
      * Takes a name for a collection that is to get it: an empty collection stands there, and whoever writes to it waits.
      *
      * @param uuid of the empty collection; asking again with the same one changes nothing

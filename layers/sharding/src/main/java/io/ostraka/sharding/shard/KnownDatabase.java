@@ -31,4 +31,3 @@ record KnownDatabase(BsonDocument version, Set<String> tracked, long configTime,
         return version.getInt32("lastMod").getValue() > 1;
     }
 }
-

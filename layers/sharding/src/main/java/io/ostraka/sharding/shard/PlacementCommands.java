@@ -92,7 +92,7 @@ public final class PlacementCommands {
     private final AtomicWrite atomicWrite;
     private final Transactions transactions;
     private final LocalPlacements placements;
-private final PlacementRefresher refresher;
+    private final PlacementRefresher refresher;
     private final ShardGuard guard;
     private final Identities identities;
     private final RangeDeleter deleter;
@@ -114,7 +114,8 @@ private final PlacementRefresher refresher;
             IndexWriter unseenIndexes,
             AtomicWrite atomicWrite,
             Transactions transactions,
-            LocalPlacements placements, PlacementRefresher refresher,
+            LocalPlacements placements,
+            PlacementRefresher refresher,
             ShardGuard guard,
             Identities identities,
             RangeDeleter deleter,
@@ -127,7 +128,8 @@ private final PlacementRefresher refresher;
         this.transactions = transactions;
         this.deleter = deleter;
         this.preparation = preparation;
-        this.placements = placements; this.refresher = refresher;
+        this.placements = placements;
+        this.refresher = refresher;
         this.guard = guard;
         this.identities = identities;
     }
@@ -259,7 +261,8 @@ private final PlacementRefresher refresher;
                 .find(request.namespace())
                 .map(CollectionEntry::uuid)
                 .filter(uuid -> !uuid.equals(request.uuid()));
-        if (other.isPresent() && !placements.dropLeftover(request.namespace(), other.get(), Leftover.NAME_NEEDED_BY_DDL, operation)) {
+        if (other.isPresent()
+                && !placements.dropLeftover(request.namespace(), other.get(), Leftover.NAME_NEEDED_BY_DDL, operation)) {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                     "Shard '%s' already has a different collection named '%s' that is in use",
                     identities.get().map(ShardIdentity::shard).orElse(ShardId.CONFIG), request.namespace());
@@ -350,9 +353,7 @@ private final PlacementRefresher refresher;
         if (request.hold() && isHere(to, request.uuid())) {
             return new BsonDocument();
         }
-        boolean hasName = refresher
-                .refreshAndRelease(to, operation)
-                .tracks(request.uuid());
+        boolean hasName = refresher.refreshAndRelease(to, operation).tracks(request.uuid());
         if (hasName && other.isPresent()) {
             // A target that was not sharded, on a shard that has nothing of the collection which takes its place.
             boolean ignored = unseenCollections.drop(to, other.get(), operation);
@@ -411,27 +412,34 @@ private final PlacementRefresher refresher;
             }
         }
         try (Snapshot snapshot = snapshots.open()) {
-List<CollectionEntry> entries = snapshot.catalog().ofDatabase(request.database());
-return new UntrackedReply(
-  entries.stream().filter(entry -> !entry.isView() && isUntracked(LocalPlacement.of(snapshot, entry)))
-    .map(entry -> new UntrackedReply.Entry(entry.namespace(), entry.uuid(), new BsonDocument())).toList(),
-  entries.stream().filter(CollectionEntry::isView)
-    .map(entry -> new UntrackedReply.Entry(entry.namespace(), entry.uuid(), entry.options())).toList()).toBson();
-}
-}
+            List<CollectionEntry> entries = snapshot.catalog().ofDatabase(request.database());
+            return new UntrackedReply(
+                            entries.stream()
+                                    .filter(entry -> !entry.isView() && isUntracked(LocalPlacement.of(snapshot, entry)))
+                                    .map(entry -> new UntrackedReply.Entry(
+                                            entry.namespace(), entry.uuid(), new BsonDocument()))
+                                    .toList(),
+                            entries.stream()
+                                    .filter(CollectionEntry::isView)
+                                    .map(entry ->
+                                            new UntrackedReply.Entry(entry.namespace(), entry.uuid(), entry.options()))
+                                    .toList())
+                    .toBson();
+        }
+    }
 
-/** A collection that is being prepared is not tracked yet, and may never be. */
-private static boolean isUntracked(LocalPlacement state) {
-return state instanceof LocalPlacement.Untracked || state instanceof LocalPlacement.Preparing;
-}
+    /** A collection that is being prepared is not tracked yet, and may never be. */
+    private static boolean isUntracked(LocalPlacement state) {
+        return state instanceof LocalPlacement.Untracked || state instanceof LocalPlacement.Preparing;
+    }
 
-private BsonDocument dropEmptied(Namespace namespace, UUID uuid, Operation operation) {
-var _ = placements.dropLeftover(namespace, uuid, Leftover.EMPTIED, operation);
-refresher.forget(namespace);
-return new BsonDocument();
-}
+    private BsonDocument dropEmptied(Namespace namespace, UUID uuid, Operation operation) {
+        var _ = placements.dropLeftover(namespace, uuid, Leftover.EMPTIED, operation);
+        refresher.forget(namespace);
+        return new BsonDocument();
+    }
 
-private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
+    private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
         long ranges = deleter.finishDrain(_ -> {});
         try (Snapshot snapshot = snapshots.open()) {
             int reshardings = RESHARD_DONORS.all(snapshot).size()
@@ -454,7 +462,7 @@ private BsonDocument cleanUp(CleanUpRequest request, Operation operation) {
                 if (!List.of("admin", "config", "local")
                         .contains(entry.namespace().database())) {
                     Leftover reason = onlyOrphans.contains(entry.uuid()) ? Leftover.RETAINED_ORPHANS : Leftover.EMPTIED;
-var _ = placements.dropLeftover(entry.namespace(), entry.uuid(), reason, operation);
+                    var _ = placements.dropLeftover(entry.namespace(), entry.uuid(), reason, operation);
                     refresher.forget(entry.namespace());
                 }
             }

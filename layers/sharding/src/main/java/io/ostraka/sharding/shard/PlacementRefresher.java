@@ -112,7 +112,8 @@ public final class PlacementRefresher {
         acquire(lock, namespace, operation);
         try {
             RoutingReply routing = fetch(namespace, operation);
-            // Cached before a resharding drops the collection, so that a stale router is redirected and finds no empty one.
+            // Cached before a resharding drops the collection, so that a stale router is redirected and finds no empty
+            // one.
             Runnable cache = () -> known.put(namespace, routing);
             placements.refresh(namespace, routing, endsDdl, cache, operation);
             cache.run();

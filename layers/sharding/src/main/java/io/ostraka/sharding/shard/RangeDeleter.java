@@ -129,8 +129,7 @@ public final class RangeDeleter {
     private void round() {
         long historyStart = historyStart();
         for (RangeDeletionTask row : rows()) {
-            if (row.notBeforeMillis() <= clock.wallMillis()
-                    && !row.isRetainedBy(historyStart)) {
+            if (row.notBeforeMillis() <= clock.wallMillis() && !row.isRetainedBy(historyStart)) {
                 try {
                     clean(row, true);
                 } catch (CommandException notNow) {
@@ -149,17 +148,20 @@ public final class RangeDeleter {
     }
 
     private List<RangeDeletionTask> rows() {
-return RANGE_DELETIONS.all(snapshots);
-}
+        return RANGE_DELETIONS.all(snapshots);
+    }
 
-private Operation operation() {
+    private Operation operation() {
         return lifetime.task("rangeDeletion", Deadline.in(clock, CALL_MILLIS));
     }
 
     /** Schedules the immediate deletion of the documents that an aborted migration has copied here. */
-public void schedule(MigratedRange aborted) {
-RANGE_DELETIONS.put(atomicWrite, new RangeDeletionTask(aborted, Optional.empty(), clock.wallMillis(), Optional.empty()), operation());
-task.wake();
+    public void schedule(MigratedRange aborted) {
+        RANGE_DELETIONS.put(
+                atomicWrite,
+                new RangeDeletionTask(aborted, Optional.empty(), clock.wallMillis(), Optional.empty()),
+                operation());
+        task.wake();
     }
 
     /** How many ranges are to be cleaned up, for {@code serverStatus}. */
@@ -173,8 +175,7 @@ task.wake();
      * @return ranges there that are still not clean, because somebody held documents in them
      */
     public long finish(UUID collection, KeyRange range) {
-        Predicate<RangeDeletionTask> meant = row ->
-                row.migration().overlaps(collection, range);
+        Predicate<RangeDeletionTask> meant = row -> row.migration().overlaps(collection, range);
         rows().stream().filter(meant).forEach(this::cleanNow);
         return rows().stream().filter(meant).count();
     }
@@ -209,8 +210,7 @@ task.wake();
             Set<UUID> matching = wholeCollections();
             long historyStart = historyStart();
             rows().stream()
-                    .filter(row ->
-                            !matching.contains(row.collection()) && !row.isRetainedBy(historyStart))
+                    .filter(row -> !matching.contains(row.collection()) && !row.isRetainedBy(historyStart))
                     .forEach(this::cleanNow);
             Set<UUID> rest = wholeCollections();
             Predicate<RangeDeletionTask> meant = row -> !rest.contains(row.collection());
@@ -253,7 +253,8 @@ task.wake();
                         e.getMessage());
             }
             throw ErrorCode.ORPHANED_RANGE_CLEAN_UP_FAILED.because(
-                    "Cannot delete the orphaned documents of '%s': %s", row.migration().namespace(), e.getMessage());
+                    "Cannot delete the orphaned documents of '%s': %s",
+                    row.migration().namespace(), e.getMessage());
         } finally {
             cleaning.unlock();
         }
@@ -369,8 +370,7 @@ task.wake();
             return Optional.empty();
         }
         long start = historyStart();
-        List<Long> times =
-                task.isRetainedBy(start) ? expendableBefore.apply(clock.wallMillis()) : List.of(start);
+        List<Long> times = task.isRetainedBy(start) ? expendableBefore.apply(clock.wallMillis()) : List.of(start);
         return times.stream()
                 .filter(time -> !task.isRetainedBy(time) && wasAbandoned(task, time))
                 .findFirst();
@@ -417,10 +417,12 @@ task.wake();
      * decided.
      */
     private static boolean isMeant(Snapshot snapshot, RangeDeletionTask row) {
-        return RANGE_DELETIONS.find(snapshot, row.id()).isPresent() && MIGRATION_RECIPIENTS.all(snapshot).stream().noneMatch(recipient -> recipient.migration().overlaps(row.collection(), row.range()));
-}
+        return RANGE_DELETIONS.find(snapshot, row.id()).isPresent()
+                && MIGRATION_RECIPIENTS.all(snapshot).stream()
+                        .noneMatch(recipient -> recipient.migration().overlaps(row.collection(), row.range()));
+    }
 
-/** The next documents to delete, and where to go on; no place to go on from when the range is done. */
+    /** The next documents to delete, and where to go on; no place to go on from when the range is done. */
     private Batch batch(RangeDeletionTask row, Optional<byte[]> after) {
         try (Snapshot snapshot = snapshots.open()) {
             if (!isMeant(snapshot, row)) {
@@ -497,11 +499,14 @@ task.wake();
 
     /** Returns the ranges whose orphans an incoming migration or a range deletion accounts for. */
     public static Stream<KeyRange> trackedRanges(Snapshot snapshot, UUID collection) {
-        return Stream.concat(MIGRATION_RECIPIENTS.all(snapshot).stream().map(MigrationRecipientDocument::migration), RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::migration))
-.filter(migration -> migration.isOf(collection)).map(MigratedRange::range);
-}
+        return Stream.concat(
+                        MIGRATION_RECIPIENTS.all(snapshot).stream().map(MigrationRecipientDocument::migration),
+                        RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::migration))
+                .filter(migration -> migration.isOf(collection))
+                .map(MigratedRange::range);
+    }
 
-/** Returns a number of documents that rarely exceeds the size of one deletion. */
+    /** Returns a number of documents that rarely exceeds the size of one deletion. */
     private int batchSize(Totals totals) {
         long mean = Math.max(1, totals.bytes() / Math.max(1, totals.documents()));
         int own = background.isYielding() ? limits.batch : IDLE_BATCH_FACTOR * limits.batch;
@@ -520,6 +525,6 @@ task.wake();
     private void forget(RangeDeletionTask row) {
         damaged.remove(row);
         RANGE_DELETIONS.delete(atomicWrite, row.id(), operation());
-LOG.debug("cleaned up {} of {}", row.range(), row.migration().namespace());
+        LOG.debug("cleaned up {} of {}", row.range(), row.migration().namespace());
     }
 }

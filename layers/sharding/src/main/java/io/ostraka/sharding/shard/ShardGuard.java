@@ -102,8 +102,8 @@ public final class ShardGuard implements PlacementGuard {
      */
     public void open(Parts opened) {
         parts = opened;
-databases.clear();
-first.complete(opened);
+        databases.clear();
+        first.complete(opened);
     }
 
     private Parts parts() {
@@ -112,10 +112,10 @@ first.complete(opened);
     }
 
     public DatabaseCache databases() {
-return databases;
-}
+        return databases;
+    }
 
-@Override
+    @Override
     public void arrive(Operation operation, Namespace namespace) {
         Optional<RawDocument> version = operation.options().shardVersion();
         if (version.isPresent()) {
@@ -158,7 +158,8 @@ return databases;
         operation.options().databaseVersion().ifPresent(sent -> {
             checkNotForgotten(namespace.database(), sent.toBson());
             // movePrimary has already copied the views.
-            if (collection.map(CollectionEntry::isView).orElse(true) && databases.closedVersion(namespace.database()).isPresent()) {
+            if (collection.map(CollectionEntry::isView).orElse(true)
+                    && databases.closedVersion(namespace.database()).isPresent()) {
                 throw staleDatabase(namespace.database(), sent.toBson(), Optional.of(sent.toBson()));
             }
         });
@@ -197,26 +198,30 @@ return databases;
     }
 
     /** Returns a database's version if this shard is its primary. */
-private Optional<BsonDocument> versionIfPrimaryShard(Optional<RoutingReply.Database> database) {
-Optional<ShardId> self = parts().identity().get().map(ShardIdentity::shard);
-return database.filter(found -> self.equals(Optional.of(found.primary()))).map(RoutingReply.Database::version);
-}
+    private Optional<BsonDocument> versionIfPrimaryShard(Optional<RoutingReply.Database> database) {
+        Optional<ShardId> self = parts().identity().get().map(ShardIdentity::shard);
+        return database.filter(found -> self.equals(Optional.of(found.primary())))
+                .map(RoutingReply.Database::version);
+    }
 
-/** Asked with the collection locked, of a request whose version was right when it came. */
+    /** Asked with the collection locked, of a request whose version was right when it came. */
     private void checkNotForgotten(String database, BsonDocument received) {
-        if (!databases.version(database).equals(Optional.of(received)) && !databases.closedVersion(database).equals(Optional.of(received))) {
+        if (!databases.version(database).equals(Optional.of(received))
+                && !databases.closedVersion(database).equals(Optional.of(received))) {
             throw staleDatabase(database, received, Optional.empty());
         }
     }
 
     /** The copy has the options and indexes of when it was begun. */
     private void refuseWhileResharded(Namespace namespace) {
-        if (RESHARD_DONORS.all(parts().snapshots()).stream().anyMatch(donor -> donor.namespace().equals(namespace))) {
-throw RESHARD_COLLECTION_IN_PROGRESS.because("Cannot change the options or indexes of '%s' while it is being resharded", namespace);
-}
-}
+        if (RESHARD_DONORS.all(parts().snapshots()).stream()
+                .anyMatch(donor -> donor.namespace().equals(namespace))) {
+            throw RESHARD_COLLECTION_IN_PROGRESS.because(
+                    "Cannot change the options or indexes of '%s' while it is being resharded", namespace);
+        }
+    }
 
-@Override
+    @Override
     public void wrote(CollectionEntry collection, byte[] shardKey, int bytes) {
         parts().splitter().wrote(collection.namespace(), shardKey, bytes);
     }
@@ -305,10 +310,11 @@ throw RESHARD_COLLECTION_IN_PROGRESS.because("Cannot change the options or index
                             new GetRoutingRequest(namespace, Optional.empty()).toBson(),
                             operation.deadline().atMost(RECHECK_TIMEOUT_MILLIS));
             RoutingReply routing = RoutingReply.parse(namespace, reply, Optional.empty());
-if (routing.table().isPresent() || !routing.database().map(RoutingReply.Database::version).equals(Optional.of(databaseVersion))) {
-databases.forget(namespace.database());
-}
-} catch (CommandException e) {
+            if (routing.table().isPresent()
+                    || !routing.database().map(RoutingReply.Database::version).equals(Optional.of(databaseVersion))) {
+                databases.forget(namespace.database());
+            }
+        } catch (CommandException e) {
             operation.checkAlive();
             if (e.code().kind() == ErrorCode.Kind.USER && e.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
                 throw e;
@@ -416,10 +422,10 @@ databases.forget(namespace.database());
                 && parts().config()
                         .askSecondaryIfNoPrimary(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation)
                         .map(reply -> RoutingReply.parse(namespace, reply, Optional.empty()))
-.filter(routing -> routing.table().isEmpty())
-.flatMap(routing -> versionIfPrimaryShard(routing.database()))
-.equals(Optional.of(received))
-&& isHere.getAsBoolean();
+                        .filter(routing -> routing.table().isEmpty())
+                        .flatMap(routing -> versionIfPrimaryShard(routing.database()))
+                        .equals(Optional.of(received))
+                && isHere.getAsBoolean();
     }
 
     /** Throws StaleDbVersion for a wrong version. Returns false if only a config secondary has confirmed it. */
@@ -447,12 +453,12 @@ databases.forget(namespace.database());
     }
 
     private KnownDatabase loadDatabase(Operation operation, String database, BsonDocument received) {
-return databases.load(database, () -> confirmDatabase(operation, database, received));
-}
+        return databases.load(database, () -> confirmDatabase(operation, database, received));
+    }
 
-/** Throws StaleDbVersion unless the config servers list this shard as the primary, with the version of the request. */
-private DatabaseCache.Loaded confirmDatabase(Operation operation, String database, BsonDocument received) {
-long term;
+    /** Throws StaleDbVersion unless the config servers list this shard as the primary, with the version of the request. */
+    private DatabaseCache.Loaded confirmDatabase(Operation operation, String database, BsonDocument received) {
+        long term;
         long departures;
         try (Snapshot snapshot = parts().snapshots().open()) {
             term = snapshot.position().term();
@@ -460,20 +466,21 @@ long term;
         }
         BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
         Optional<RoutingReply.Database> listed = RoutingReply.Database.in(reply);
-if (!versionIfPrimaryShard(listed).equals(Optional.of(received))) {
-databases.evict(database);
-throw staleDatabase(database, received, listed.map(RoutingReply.Database::version));
-}
-KnownDatabase known = new KnownDatabase(
+        if (!versionIfPrimaryShard(listed).equals(Optional.of(received))) {
+            databases.evict(database);
+            throw staleDatabase(database, received, listed.map(RoutingReply.Database::version));
+        }
+        KnownDatabase known = new KnownDatabase(
                 received,
                 Set.copyOf(reply.getDocument("collections").keySet()),
                 reply.getTimestamp("operationTime").getValue(),
                 term,
                 departures);
-        return new DatabaseCache.Loaded(known, reply.getBoolean("closed", BsonBoolean.FALSE).getValue());
-}
+        return new DatabaseCache.Loaded(
+                known, reply.getBoolean("closed", BsonBoolean.FALSE).getValue());
+    }
 
-private static CommandException staleDatabase(
+    private static CommandException staleDatabase(
             String database, BsonDocument received, Optional<BsonDocument> wanted) {
         BsonDocument fields = new BsonDocument("db", new BsonString(database)).append("vReceived", received);
         wanted.ifPresent(version -> fields.append("vWanted", version));
@@ -523,8 +530,10 @@ private static CommandException staleDatabase(
                     .ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
             ShardId shard = parts().identity().get().orElseThrow().shard();
             RoutingReply routing = RoutingReply.parse(namespace, reply, Optional.empty());
-return new PastPlacement(routing.table().map(table -> Ownerships.ranges(table, shard)), versionIfPrimaryShard(routing.database()).isPresent());
-});
+            return new PastPlacement(
+                    routing.table().map(table -> Ownerships.ranges(table, shard)),
+                    versionIfPrimaryShard(routing.database()).isPresent());
+        });
     }
 
     @Override

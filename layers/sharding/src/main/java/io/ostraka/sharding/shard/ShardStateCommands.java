@@ -77,7 +77,8 @@ public final class ShardStateCommands {
     private BsonDocument local(String database) {
         List<LocalCollection> collections = new ArrayList<>();
         try (Snapshot snapshot = snapshots.open()) {
-            Set<UUID> cleaning = StateCollection.RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::collection)
+            Set<UUID> cleaning = StateCollection.RANGE_DELETIONS.all(snapshot).stream()
+                    .map(RangeDeletionTask::collection)
                     .collect(Collectors.toSet());
             for (CollectionEntry entry : snapshot.catalog().ofDatabase(database)) {
                 if (!entry.isView() && !ReshardPlan.isCopy(entry.namespace())) {
@@ -160,8 +161,11 @@ public final class ShardStateCommands {
                                     ? new BsonInt64(owned.owned().checksum())
                                     : BsonNull.VALUE));
         }
-        StateCollection.MIGRATION_RECIPIENTS.all(snapshot).stream().filter(MigrationRecipientDocument::isDrained).forEach(recipient -> checksums.put(recipient.migration().collection().toString(), BsonNull.VALUE));
-return checksums;
+        StateCollection.MIGRATION_RECIPIENTS.all(snapshot).stream()
+                .filter(MigrationRecipientDocument::isDrained)
+                .forEach(recipient ->
+                        checksums.put(recipient.migration().collection().toString(), BsonNull.VALUE));
+        return checksums;
     }
 
     private static BsonDocument version(Ownership owned) {

@@ -154,7 +154,10 @@ public final class VersionCommands {
     private BsonDocument ofDatabase(Fields fields, Operation operation) {
         return new BsonDocument(
                 "dbVersion",
-                guard.databases().version(fields.ownString()).<BsonValue>map(found -> found).orElse(UNKNOWN));
+                guard.databases()
+                        .version(fields.ownString())
+                        .<BsonValue>map(found -> found)
+                        .orElse(UNKNOWN));
     }
 
     private BsonDocument checkIndex(Fields fields, Operation operation) {

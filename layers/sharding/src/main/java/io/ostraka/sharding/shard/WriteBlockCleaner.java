@@ -63,12 +63,12 @@ public final class WriteBlockCleaner {
     }
 
     private boolean isReserved(CollectionEntry entry) {
-try (Snapshot snapshot = snapshots.open()) {
-return LocalPlacement.of(snapshot, entry) instanceof LocalPlacement.Reserved;
-}
-}
+        try (Snapshot snapshot = snapshots.open()) {
+            return LocalPlacement.of(snapshot, entry) instanceof LocalPlacement.Reserved;
+        }
+    }
 
-private void releaseIfAbandoned(CollectionEntry entry, Operation task) {
+    private void releaseIfAbandoned(CollectionEntry entry, Operation task) {
         Namespace namespace = entry.namespace();
         // Read first: a DDL operation that starts after the reply sends a new request.
         Optional<Long> request = preparation.latest(namespace);

@@ -88,8 +88,8 @@ class StateDocumentTest {
                 SUBJECT,
                 BOUNDS,
                 common);
-        RangeDeletionTask retained =
-                RangeDeletionTask.ofDonor(DONOR.withDocuments(SUM), new RangeDeletionTask.Schedule(9, OptionalLong.of(6)));
+        RangeDeletionTask retained = RangeDeletionTask.ofDonor(
+                DONOR.withDocuments(SUM), new RangeDeletionTask.Schedule(9, OptionalLong.of(6)));
         assertStoredAs(
                 retained,
                 RangeDeletionTask::parse,
@@ -133,8 +133,8 @@ class StateDocumentTest {
     void rejectsSkippingTheCriticalSectionOrUndoingACommit() {
         assertThatThrownBy(() -> DONOR.withState(MigrationDonorState.COMMITTING))
                 .hasMessageContaining("from FOLLOWING to COMMITTING");
-        assertThatThrownBy(() ->
-                        committing().withState(MigrationDonorState.GIVEN).withState(MigrationDonorState.ABORTED))
+        assertThatThrownBy(
+                        () -> committing().withState(MigrationDonorState.GIVEN).withState(MigrationDonorState.ABORTED))
                 .hasMessageContaining("from GIVEN to ABORTED");
         assertThatThrownBy(() -> RECIPIENT.withState(MigrationRecipientState.RECEIVED))
                 .hasMessageContaining("from PULLING to RECEIVED");

@@ -152,18 +152,19 @@ class RangeDeleterTest {
     void whatAMoveBringsIsNotCleanedUp() {
         withDocuments(3, 0, (member, deleter, entry) -> {
             var receipt = MigrationRecipientDocument.start(new MigratedRange(NEW_MOVE, THINGS, entry.uuid(), ALL), 0);
-member.transact(List.of(MIGRATION_RECIPIENTS.namespace()), List.of(THINGS), operation(member), evaluation -> {
-                Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
-                MIGRATION_RECIPIENTS.put(evaluation, receipt);
-                return null;
-            });
+            member.transact(
+                    List.of(MIGRATION_RECIPIENTS.namespace()), List.of(THINGS), operation(member), evaluation -> {
+                        Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
+                        MIGRATION_RECIPIENTS.put(evaluation, receipt);
+                        return null;
+                    });
             deleter.schedule(new MigratedRange(OLD_MOVE, THINGS, entry.uuid(), ALL));
 
             assertThat(deleter.finishAll()).isEqualTo(1);
             assertThat(documents(member)).isEqualTo(3);
 
             MIGRATION_RECIPIENTS.delete(member.atomicWrite(), NEW_MOVE, operation(member));
-assertThat(deleter.finishAll()).isZero();
+            assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isZero();
         });
     }

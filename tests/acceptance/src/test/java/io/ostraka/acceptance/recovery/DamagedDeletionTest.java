@@ -94,7 +94,8 @@ class DamagedDeletionTest {
                                 return true;
                             });
                     UUID uuid = member.snapshots().catalog().get(namespace).uuid();
-                    deleter.schedule(new MigratedRange(uuid, namespace, uuid, new KeyRange(key.lowest(), key.highest())));
+                    deleter.schedule(
+                            new MigratedRange(uuid, namespace, uuid, new KeyRange(key.lowest(), key.highest())));
                 }
                 assertThatThrownBy(() -> deleter.finish(DAMAGED))
                         .isInstanceOf(CommandException.class)

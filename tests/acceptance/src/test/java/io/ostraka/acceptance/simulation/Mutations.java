@@ -106,11 +106,18 @@ final class Mutations {
 
     private void change(Member shard, MigrationRecipientDocument row) {
         try {
-            Void unused = shard.transact(List.of(MIGRATION_RECIPIENTS.namespace()), List.of(), operation(), evaluation -> {
-                CopyPosition from = row.position();
-MIGRATION_RECIPIENTS.put(evaluation, row.withPosition(new CopyPosition(from.after(), from.cloned(), evaluation.snapshot().time(), from.skip())));
-                return null;
-            });
+            Void unused =
+                    shard.transact(List.of(MIGRATION_RECIPIENTS.namespace()), List.of(), operation(), evaluation -> {
+                        CopyPosition from = row.position();
+                        MIGRATION_RECIPIENTS.put(
+                                evaluation,
+                                row.withPosition(new CopyPosition(
+                                        from.after(),
+                                        from.cloned(),
+                                        evaluation.snapshot().time(),
+                                        from.skip())));
+                        return null;
+                    });
         } catch (CommandException notNow) {
             // The next leader is another chance.
         }
@@ -137,7 +144,8 @@ MIGRATION_RECIPIENTS.put(evaluation, row.withPosition(new CopyPosition(from.afte
         try {
             Void unused = shard.transact(List.of(), List.of(namespace), operation(), evaluation -> {
                 Optional<Ownership> owned = evaluation.ownership(namespace);
-                evaluation.setOwnership(namespace, owned.map(now -> now.release(row.migration().range())));
+                evaluation.setOwnership(
+                        namespace, owned.map(now -> now.release(row.migration().range())));
                 return null;
             });
         } catch (CommandException notNow) {

@@ -37,7 +37,15 @@ class PlacementOwnerTest {
     /** A collection can also get an ownership when it is created. */
     @Test
     void onlyTheOwnersPackageBuildsAnOwnership() {
-        assertThat(users(Ownership.class, "<init>", "block", "commit", "release", "refreshed", "withRetainedKey", "withGlobalIndexes")
+        assertThat(users(
+                                Ownership.class,
+                                "<init>",
+                                "block",
+                                "commit",
+                                "release",
+                                "refreshed",
+                                "withRetainedKey",
+                                "withGlobalIndexes")
                         .filter(name -> !name.equals(Ownership.class.getName())))
                 .isNotEmpty()
                 .allMatch(name -> name.startsWith(LocalPlacements.class.getPackageName()));
