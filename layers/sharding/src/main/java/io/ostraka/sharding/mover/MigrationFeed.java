@@ -223,7 +223,7 @@ final class MigrationFeed extends CopyFeed {
         if (!isIn && !wasIn) {
             return;
         }
-        boolean stays = isNew || isIn && was.isPresent() && Arrays.equals(was.get(), is.get());
+        boolean stays = isNew || (isIn && was.isPresent() && Arrays.equals(was.get(), is.get()));
         if (stays) {
             batch.putWritten(header, written.orElseThrow());
         } else {

@@ -31,8 +31,6 @@ public final class CriticalSection {
         ABORT
     }
 
-    private static final Consumer<Snapshot> ALWAYS = _ -> {};
-
     private final LocalPlacements placements;
     private final Snapshots snapshots;
     private final Supplier<LockTables> locks;
@@ -47,7 +45,7 @@ public final class CriticalSection {
 
     /** Makes new writes wait. Returns false if this attempt had already blocked them. */
     public boolean blockWrites(Operation operation) {
-        return blockWrites(ALWAYS, operation);
+        return blockWrites(_ -> {}, operation);
     }
 
     /** Makes new writes wait, unless {@code precondition} throws. Preconditions run under the collection's ownership lock. */
@@ -80,7 +78,7 @@ public final class CriticalSection {
 
     /** Makes versioned reads wait too, because the config servers may now change the owner at any moment. */
     public void blockReads(Operation operation) {
-        blockReads(DocumentSum.NONE, ALWAYS, operation);
+        blockReads(DocumentSum.NONE, _ -> {}, operation);
     }
 
     /** Blocks reads unless {@code precondition} throws, and records the documents that a migration's commit will orphan. */
@@ -90,7 +88,7 @@ public final class CriticalSection {
 
     /** Ends this holder's block, and no other. Returns whether anything changed. */
     public boolean release(Exit exit, Operation operation) {
-        return release(exit, ALWAYS, operation);
+        return release(exit, _ -> {}, operation);
     }
 
     /** Ends this holder's block, unless {@code precondition} throws. */

@@ -13,6 +13,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.placement.LocalPlacements;
 import java.time.Duration;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -73,9 +74,9 @@ public final class PlacementRefresher {
 
     /** Moves to {@code target} the collections that were refreshed or forgotten since the last call. */
     void drainChanged(Set<Namespace> target) {
-        for (Namespace namespace : changed) {
-            changed.remove(namespace);
-            target.add(namespace);
+        for (Iterator<Namespace> names = changed.iterator(); names.hasNext(); ) {
+            target.add(names.next());
+            names.remove();
         }
     }
 

@@ -86,6 +86,7 @@ public final class ShardGuard implements PlacementGuard {
 
     /** The next such check makes the router refresh instead, because its deadlines may never allow a check to finish. */
     private final Set<Namespace> failedRouterChecks = ConcurrentHashMap.newKeySet();
+
     /** @param ofConfigServer whether the member is a config server, which may be a shard as well */
     public ShardGuard(boolean ofConfigServer) {
         this.ofConfigServer = ofConfigServer;
