@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
 import io.ostraka.core.placement.Ownership;
+import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.sharding.placement.Departures;
 import io.ostraka.sharding.placement.LocalPlacements;
@@ -25,8 +26,11 @@ class PlacementOwnerTest {
 
     @Test
     void onlyTheOwnerSetsOwnershipAndDropsCopies() {
-        assertThat(users(AtomicWrite.Evaluation.class, "setOwnership", "disown", "promote", "demote", "drop"))
+        assertThat(users(AtomicWrite.Evaluation.class, "setOwnership", "disown", "promote", "demote"))
                 .containsExactly(LocalPlacements.class.getName());
+        // A restore drops the replica set's configuration before the member starts.
+        assertThat(users(AtomicWrite.Evaluation.class, "drop"))
+                .containsExactlyInAnyOrder(LocalPlacements.class.getName(), OfflineMember.class.getName());
     }
 
     @Test
