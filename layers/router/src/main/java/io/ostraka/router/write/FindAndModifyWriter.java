@@ -23,13 +23,15 @@ import org.jspecify.annotations.NullMarked;
  * Runs one {@code findAndModify} under one version of the routing. It is routed like an update or delete of one document:
  *
  * <ol>
- *   <li>If the filter selects one shard, that shard runs the command unchanged. An upsert needs the full shard key for this.
+ *   <li>If the filter selects one shard, that shard runs the command unchanged. On a sharded collection, an upsert
+ *       takes this path only with an equality on the full shard key and the simple collation.
  *   <li>Otherwise the router finds the first match, and sends the command to its shard with the match's {@code _id}. If the
  *       document no longer matches by then, the router starts again.
  *   <li>If nothing matches, an upsert goes to the shard that owns its new document.
  * </ol>
  *
- * <p>A shard rejects a write that moves the document or changes a global index. The router repeats it in a transaction.
+ * <p>A write that moves the document or changes a global index needs a transaction. Outside one, the shard rejects it and
+ * the router repeats it in an internal transaction. {@link CrossShardStatement} then writes to the other shards.
  */
 @NullMarked
 final class FindAndModifyWriter {
@@ -96,7 +98,10 @@ final class FindAndModifyWriter {
         }
     }
 
-    /** A miss means that a concurrent write changed the located document. A transaction would only locate it again. */
+    /**
+     * A miss means that a concurrent write changed the located document. A transaction would only locate it again. An
+     * upsert never misses, because its new document counts as matched.
+     */
     private boolean isFinal(RawDocument reply) {
         return ShardWriteReply.parse(reply).matched() > 0 || operation.isInTransaction();
     }

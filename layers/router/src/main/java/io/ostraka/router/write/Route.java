@@ -10,7 +10,10 @@ public sealed interface Route {
     /** To the shard that owns what it touches, together with its neighbours if they go there too. */
     record One(ShardId shard, RawDocument statement) implements Route {}
 
-    /** To the shard where a document was picked for it. If that is gone by then, another must be picked. */
+    /**
+     * To the shard of the picked document. If that no longer matches, another must be picked. If the pick found nothing,
+     * the statement is an upsert for the owner of its new document.
+     */
     record Picked(ShardId shard, RawDocument statement, Picker.Pick pick) implements Route {}
 
     /** To all these shards: it touches whatever matches. */
