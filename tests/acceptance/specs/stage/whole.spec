@@ -39,6 +39,8 @@ docs
 when { aggregate: 1, pipeline: [{ $documents: [{ x: 1 }, { x: 2 }] }, { $match: { x: 2 } }], cursor: {} }
 docs
   { x: 2 }
+when { explain: { aggregate: 1, pipeline: [{ $documents: [{ x: 1 }] }], cursor: {} }, verbosity: "queryPlanner" }
+then { ok: 1 }
 
 when { aggregate: "things", pipeline: [{ $limit: 0 }], cursor: {} }
 fails Location15958

@@ -100,6 +100,22 @@ class RouterTest {
     }
 
     @Test
+    void anInvalidProjectionOfASortedFindOpensNoCursors() {
+        fill(1, 2, 150, 151);
+        BsonDocument reply = run("{find: 'things', sort: {x: 1}, projection: {a: 1, b: 0}, batchSize: 1}");
+        assertThat(reply.getNumber("code").intValue()).isEqualTo(31254);
+        assertThat(cluster.shards.values()).allMatch(shard -> shard.cursors().count() == 0);
+    }
+
+    @Test
+    void explainOfAPipelineWithoutACollectionShowsTheStagesOfTheRouter() {
+        BsonDocument reply = run("{aggregate: 1, pipeline: [{$documents: [{a: 1}]}, {$limit: 1}], explain: true}");
+        assertThat(reply.getDocument("mongos").getArray("stages"))
+                .extracting(stage -> stage.asDocument().getFirstKey())
+                .containsExactly("$documents", "$limit");
+    }
+
+    @Test
     void insertsGoToTheOwnersOfTheirKeys() {
         fill(5, 150, 250, 99, 100);
         assertThat(shard("a").all()).hasSize(2);

@@ -122,6 +122,12 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             throw ErrorCode.COMMAND_NOT_SUPPORTED.because(
                     "explain of a change stream is not supported by this version");
         }
+        if (request.collection().isEmpty()) {
+            Pipeline pipeline = optimize(request, operation);
+            if (pipeline.hasOwnDocuments()) {
+                return replies.onRouter(pipeline, command);
+            }
+        }
         return names.read(
                 PipelineRunner.namespace(request),
                 operation,
@@ -141,8 +147,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private RawDocument explainPipeline(
             AggregateRequest request, RawDocument command, ExplainRequest.Verbosity verbosity, Operation operation) {
         Namespace namespace = PipelineRunner.namespace(request);
-        Pipeline pipeline =
-                Pipeline.optimized(request.pipeline(), Variables.of(request.let(), contexts.create(operation)));
+        Pipeline pipeline = optimize(request, operation);
         PipelineRunner.checkPermit(namespace, pipeline, request.pipeline(), operation);
         RouterQuery.Aggregate query = new RouterQuery.Aggregate(
                 pipeline, request.pipeline(), request.collation(), RouterQuery.JoinPushdown.ALL, Optional.empty());
@@ -157,6 +162,10 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             return replies.aggregate(
                     query, plan, askShards(plan, shardCommand.build(), verbosity, operation), command, operation);
         });
+    }
+
+    private Pipeline optimize(AggregateRequest request, Operation operation) {
+        return Pipeline.optimized(request.pipeline(), Variables.of(request.let(), contexts.create(operation)));
     }
 
     private RawDocument explainCommand(Explained explained, ExplainRequest request, Operation operation) {

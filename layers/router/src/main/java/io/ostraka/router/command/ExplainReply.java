@@ -164,6 +164,14 @@ final class ExplainReply {
         return RawDocument.of(closing(reply.append("shards", shards), sent));
     }
 
+    /** Explains a pipeline that has no collection, and so runs wholly on the router. */
+    RawDocument onRouter(Pipeline pipeline, RawDocument command) {
+        BsonDocument router = new BsonDocument("host", new BsonString(process.host()))
+                .append("stages", Stage.toBson(pipeline.stages()));
+        return RawDocument.of(
+                closing(new BsonDocument("splitPipeline", BsonNull.VALUE).append("mongos", router), command));
+    }
+
     private static BsonArray mergerPart(Pipeline.Split split) {
         BsonDocument merge = new BsonDocument();
         split.mergeOrder()

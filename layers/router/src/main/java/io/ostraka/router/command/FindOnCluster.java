@@ -139,6 +139,10 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
         if (plan instanceof RouterPlan.NoShard && !request.projection().isEmpty()) {
             var _ = projection(request, operation); // No shard will validate it.
         }
+        // An invalid projection must fail before the shards open their cursors.
+        MergedCursor.Shape shape = plan instanceof RouterPlan.OneShard
+                ? new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), request.tailable())
+                : merge(request, filter, plan.collation(), operation);
         OpenOnShards.Opened opened = executor.open(
                 plan,
                 () -> shardCommand(request, filter, plan, operation.request()),
@@ -148,19 +152,12 @@ final class FindOnCluster extends DeclaredCommand<FindRequest> {
         if (opened.partial()) {
             batch.with("partialResultsReturned", BsonBoolean.TRUE);
         }
-        if (!(plan instanceof RouterPlan.OneShard)) {
-            return new Result.Cursor(
-                    executor.merge(opened.cursors(), merge(request, filter, plan.collation(), operation)));
-        }
-        Optional<RawDocument> complete = opened.partial()
-                ? Optional.empty()
-                : opened.cursors().getFirst().whole();
-        if (complete.isPresent()) {
-            return new Result.Complete(complete.get());
-        }
-        return new Result.Cursor(executor.merge(
-                opened.cursors(),
-                new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), request.tailable())));
+        Optional<RawDocument> complete = plan instanceof RouterPlan.OneShard && !opened.partial()
+                ? opened.cursors().getFirst().whole()
+                : Optional.empty();
+        return complete.isPresent()
+                ? new Result.Complete(complete.get())
+                : new Result.Cursor(executor.merge(opened.cursors(), shape));
     }
 
     private MergedCursor.Shape merge(FindRequest request, Filter filter, Collation collation, Operation operation) {
