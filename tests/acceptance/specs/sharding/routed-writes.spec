@@ -19,5 +19,6 @@ when { count: "c", query: { k: { $gte: 10 } } }
 then { n: 2 }
 
 # An invalid update fails even if nothing matches.
+differs Invalid writes that match nothing
 when { findAndModify: "c", query: { _id: 99 }, update: { $bad: { a: 1 } } }
 fails FailedToParse
