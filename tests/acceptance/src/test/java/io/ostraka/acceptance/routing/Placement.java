@@ -17,6 +17,9 @@ enum Placement {
     COMPOUND_WITH_ID("k", "{k: 1, _id: 1}", "{k: %s, _id: MinKey}"),
     HASHED_SUFFIX("k", "{k: 1, g: 'hashed'}", "{k: %s, g: MinKey}"),
     NESTED("o.k", "{'o.k': 1}", "{'o.k': %s}"),
+    REFERENCE("o.$id", "{'o.$id': 1}", "{'o.$id': %s}"),
+    /** The key's values are embedded documents. */
+    DOCUMENT("k", "{k: 1}", "{k: %s}"),
     STRING("k", "{k: 1}", "{k: %s}"),
     /** A string key in a collection whose default collation ignores case. */
     COLLATED("k", "{k: 1}", "{k: %s}"),
@@ -82,7 +85,11 @@ enum Placement {
         if (number == WITHOUT_KEY) {
             return "null";
         }
-        return this == STRING || this == COLLATED ? "'k" + number / 10 + number % 10 + "'" : "" + number;
+        return switch (this) {
+            case STRING, COLLATED -> "'k" + number / 10 + number % 10 + "'";
+            case DOCUMENT -> "{d: " + number + "}";
+            default -> "" + number;
+        };
     }
 
     /** Returns the fields that give a document the shard key value of a number. */
@@ -91,7 +98,11 @@ enum Placement {
         if (number == WITHOUT_KEY || isId()) {
             return group;
         }
-        return group + (this == NESTED ? ", o: {k: " + value(number) + "}" : ", k: " + value(number));
+        return switch (this) {
+            case NESTED -> group + ", o: {k: " + value(number) + "}";
+            case REFERENCE -> group + ", o: {$ref: 'owners', $id: " + value(number) + "}";
+            default -> group + ", k: " + value(number);
+        };
     }
 
     String document(int number) {
