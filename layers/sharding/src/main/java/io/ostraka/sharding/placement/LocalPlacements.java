@@ -54,7 +54,7 @@ import org.slf4j.LoggerFactory;
  * Vacated              a migration to here starts; is aborted      Receiving; Vacated again
  * Receiving, Owning    refresh: a migration to here committed      Owning; the range's documents become owned
  * Vacated              refresh: untracked, or another UUID         Absent
- * Other Tracked        refresh: untracked                          Untracked, unless it has orphans and owns no range
+ * Other Tracked        refresh: untracked                          Untracked, unless it has orphans
  * ReshardingCopy       refresh: its resharding committed           Owning, under the collection's name
  * The original         refresh: its resharding committed           Absent, or the ReshardingCopy of the revert
  * Any but a copy       a caller reports a {@link Leftover}         Absent, if {@link PlacementTransitions#isLeftover}

@@ -148,10 +148,11 @@ final class PlacementTransitions {
     }
 
     private static List<PlacementChange> untrack(Filtered state, boolean endsDdl) {
-        // Without the ownership, orphans would count as an unsharded collection, and movePrimary would copy it over the
-        // real one.
+        // Without the ownership, orphans would count as an unsharded collection. Clients would read them until the
+        // drop arrives, and movePrimary would copy them over the real collection.
+        Ownership ownership = state.ownership();
         boolean keepsOrphans =
-                state.ownership().owned().isEmpty() && state.totals().unowned() > 0;
+                state.totals().unowned() > 0 && !ownership.owned().covers(Ownerships.allKeys(ownership.key()));
         boolean awaitsDdl = state instanceof Prepared && !endsDdl;
         return keepsOrphans || awaitsDdl ? List.of() : List.of(new SetOwnership(Optional.empty()));
     }

@@ -203,6 +203,20 @@ class PlacementTransitionsTest {
     }
 
     @Test
+    void anOwnerHidesItsOrphansUntilADropReachesIt() {
+        Totals withOrphans = new Totals(SUM.plus(SUM), SUM);
+        Ownership ownsAll = Ownerships.tracked(table(ID, 1, SELF, SELF), SELF);
+        for (boolean endsDdl : List.of(false, true)) {
+            Refresh dropped = refresh(untracked(false), endsDdl);
+            assertThat(shard(NAME, Optional.of(OWNS_LOW), withOrphans).apply(dropped))
+                    .isEmpty();
+            // The owner of every key has no orphans, so a wrong counter must not make its collection unreachable.
+            assertThat(shard(NAME, Optional.of(ownsAll), withOrphans).apply(dropped))
+                    .containsExactly(new SetOwnership(Optional.empty()));
+        }
+    }
+
+    @Test
     void aCommittedMigrationOrphansTheRangeAndEndsItsCriticalSection() {
         MigrationDonorDocument donor = donor("COMMITTING");
         Shard shard = owning(OWNS_LOW.commit(LOW)).with(donor);
