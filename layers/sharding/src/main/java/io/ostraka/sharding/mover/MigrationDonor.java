@@ -58,7 +58,7 @@ import org.slf4j.LoggerFactory;
  * The donor's side of one migration. {@link #run} performs these steps, while {@link MigrationFeed} serves the recipient's requests:
  *
  * <ol>
- *   <li>{@link #start} stores the state document ({@code FOLLOWING}).
+ *   <li>{@link #start} deletes earlier orphans in the range, and stores the state document ({@code FOLLOWING}).
  *   <li>{@link #copyRange} starts the recipient, which clones the range and catches up.
  *   <li>{@link #enterCriticalSection} blocks writes ({@code BLOCKED}), waits for the recipient to apply the last of them, and
  *       blocks reads ({@code COMMITTING}). If that takes too long, it returns to step 2.
@@ -191,6 +191,7 @@ public final class MigrationDonor {
                 return abort(failure.get());
             }
         }
+        // A job that resumes in ABORTED also ends here: the config servers repeat their recorded decision.
         return commit();
     }
 
@@ -312,7 +313,7 @@ public final class MigrationDonor {
         if (decision == MovePlan.Decision.ABORTED) {
             return abort("the config servers recorded an abort");
         }
-        // Ownership changes here, first on the recipient and then on this shard.
+        // The owner has changed. Each shard adopts that now, unless another refresh has already done so.
         recipient.reportCommit();
         var _ = refresher.refresh(plan.namespace(), operation());
         MIGRATION_DONORS.delete(atomicWrite, plan.id(), operation());

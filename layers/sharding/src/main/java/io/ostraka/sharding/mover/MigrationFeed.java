@@ -145,7 +145,6 @@ final class MigrationFeed extends CopyFeed {
     }
 
     CatchUpBatch changes(MoveRowsRequest request, Operation operation) {
-
         pull.heard(jobs.clock().nanos());
         steps.cloned();
         long blockedAt = pull.blockedAt();

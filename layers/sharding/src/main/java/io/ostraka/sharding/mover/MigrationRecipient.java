@@ -145,7 +145,7 @@ public final class MigrationRecipient implements AutoCloseable {
         Optional.ofNullable(streams.get(id)).ifPresent(MigrationStream::recordCriticalSectionEnd);
         stopStream(id);
         MIGRATION_RECIPIENTS.find(snapshots, id).ifPresent(document -> {
-            // Ownership changes here.
+            // Takes ownership of the range, unless an earlier refresh has.
             var _ = refresher.refresh(document.migration().namespace(), operation);
             MIGRATION_RECIPIENTS.delete(atomicWrite, id, operation);
         });

@@ -265,7 +265,6 @@ public final class Mover implements AutoCloseable {
 
     @Override
     public void close() {
-
         donors.values().forEach(MigrationDonor::close);
         recipient.close();
     }

@@ -56,7 +56,6 @@ public final class OplogBatch {
             MoveLimits limits,
             int format,
             BiConsumer<OplogBatch, OplogRow> translator) {
-
         boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(format);
         try (OplogReader reader = new OplogReader(snapshot, after + 1, skip)) {
             OplogBatch batch = new OplogBatch(sessions.new OfRows(snapshot));
