@@ -63,3 +63,10 @@ when { count: "stamps", query: { _id: 1, t: { $gt: { $timestamp: { t: 1, i: 0 } 
 then { n: 1 }
 when { findAndModify: "stamps", query: { _id: 1 }, update: { t: { $timestamp: { t: 0, i: 0 } } }, new: true, bypassEmptyTsReplacement: true }
 then { value: { _id: 1, t: { $timestamp: { t: 0, i: 0 } } } }
+
+when { findAndModify: "hinted", query: { _id: 1 }, update: { $set: { x: 1 } }, upsert: true, hint: "missing" }
+fails BadValue
+when { update: "hinted", updates: [{ q: { _id: 1 }, u: { $set: { x: 1 } }, upsert: true, hint: { x: 1 } }] }
+fails BadValue
+when { update: "hinted", updates: [{ q: { _id: 1 }, u: { $set: { x: 1 } }, upsert: true, hint: "_id_" }] }
+then { n: 1, nModified: 0, upserted: [{ index: 0, _id: 1 }] }

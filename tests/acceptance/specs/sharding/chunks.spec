@@ -3,6 +3,7 @@ shapes cluster
 
 admin
   { enableSharding: "DB", primaryShard: "shard0" } -> { ok: 1 }
+  { enableSharding: "DB", primaryShard: "shard1" } -> fails NamespaceExists
   { shardCollection: "DB.a", key: { k: 1 } } -> { ok: 1 }
 
 when { create: "plain" }

@@ -165,6 +165,9 @@ public final class Editor {
                     // The conflicting document does not match the filter.
                     throw duplicate;
                 }
+                if (view.find(namespace).isEmpty()) {
+                    selection.checkHintOfNewCollection();
+                }
                 snapshot.close();
                 InsertOutcome inserted = upsert(namespace, upsert.get().get(), recorded, watch, operation);
                 if (inserted.errors().isEmpty()) {

@@ -352,6 +352,9 @@ public final class TransactionWriter {
         if (upsert.isEmpty()) {
             return EditOutcome.NOTHING;
         }
+        if (collection.isEmpty()) {
+            selection.checkHintOfNewCollection();
+        }
         CollectionEntry entry = writable(namespace);
         RawDocument document = preparer.prepare(entry, upsert.get().get()).compact();
         if (!relocates(entry, document)) {

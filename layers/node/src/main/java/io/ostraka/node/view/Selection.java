@@ -95,6 +95,16 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 || ValueOrder.equal(hint.toBson(), index.keyPattern().toBson());
     }
 
+    /** Rejects the hint of an upsert that would create its collection, unless it names the {@code _id} index. */
+    public void checkHintOfNewCollection() {
+        query.hint()
+                .filter(hint -> !hint.isEmpty() && SortPattern.naturalDirection(hint) == 0)
+                .filter(hint -> !isHinted(IndexDefinition.ID, hint))
+                .ifPresent(hint -> {
+                    throw Planner.unknownHint(hint);
+                });
+    }
+
     private static boolean isWithin(FieldPath path, String parent) {
         return (path.text() + ".").startsWith(parent + ".");
     }

@@ -1,6 +1,5 @@
 package io.ostraka.query.plan;
 
-import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
@@ -147,10 +146,7 @@ final class IndexCandidates {
                 return index;
             }
         }
-        throw BAD_VALUE.because(
-                "error processing query: planner returned error :: caused by :: hint provided does not correspond to an"
-                        + " existing index: %s",
-                hint);
+        throw Planner.unknownHint(hint);
     }
 
     /** Whether the index has every document the filter can match. */

@@ -1,9 +1,11 @@
 package io.ostraka.query.plan;
 
+import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.METADATA_MISSING;
 import static io.ostraka.core.error.ErrorCode.NO_QUERY_EXECUTION_PLANS;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.ExpressionFilters;
 import io.ostraka.query.filter.Filter;
@@ -371,5 +373,13 @@ public final class Planner {
                         && candidate.index().definition().isOrdered()
                         && candidate.index().definition().collation().isSimple()
                         && candidate.holds(shardKey.get());
+    }
+
+    /** Returns the error for a hint that names no index. */
+    public static CommandException unknownHint(RawDocument hint) {
+        return BAD_VALUE.because(
+                "error processing query: planner returned error :: caused by :: hint provided does not correspond to an"
+                        + " existing index: %s",
+                hint);
     }
 }

@@ -2,7 +2,7 @@ package io.ostraka.sharding.catalog;
 
 import static io.ostraka.core.error.ErrorCode.DATABASE_DIFFER_CASE;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
-import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
+import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
@@ -174,7 +174,7 @@ public final class ClusterCatalog {
     /**
      * The database, made if it does not exist, on the given shard or on the one with the fewest databases.
      *
-     * @throws io.ostraka.core.error.CommandException 70 without shards; 13297 if another spelling exists; 72 if it has another primary than asked for
+     * @throws io.ostraka.core.error.CommandException 70 without shards; 13297 if another spelling exists; 48 if it has another primary than asked for
      */
     public DatabaseRow createDatabase(String name, Optional<ShardId> primary) {
         return createDatabaseIf(name, primary, () -> true).orElseThrow();
@@ -187,7 +187,7 @@ public final class ClusterCatalog {
             Optional<DatabaseRow> existing = database(name);
             if (existing.isPresent()) {
                 if (primary.isPresent() && !primary.get().equals(existing.get().primary())) {
-                    throw INVALID_OPTIONS.because(
+                    throw NAMESPACE_EXISTS.because(
                             "database already created on a primary which is different from %s: '%s' has the primary shard '%s'. Use movePrimary to change it.",
                             primary.get(), name, existing.get().primary());
                 }

@@ -63,6 +63,9 @@ class ReferenceAnswersTest {
         if (command.upserts && errors.contains(ErrorCode.QUERY_FEATURE_NOT_ALLOWED.number())) {
             return Optional.of("$expr in an upsert");
         }
+        if (command == Command.UPSERT_MANY && errors.contains(ErrorCode.SHARD_KEY_NOT_FOUND.number())) {
+            return Optional.of("Upserts with multi: true");
+        }
         if (command == Command.MAP_REDUCE && combination.option() == Option.MAJORITY) {
             return Optional.of("Where scripts run");
         }
