@@ -1,6 +1,5 @@
 package io.ostraka.query.plan;
 
-
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
