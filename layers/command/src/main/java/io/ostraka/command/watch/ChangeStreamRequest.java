@@ -26,6 +26,7 @@ import org.bson.BsonValue;
  * @param start the resume point; empty for now
  * @param expanded {@code showExpandedEvents}
  * @param shard the shard's name if a router opened the stream
+ * @param watcher the router's ID of this cursor, if it polls all its cursors together
  */
 public record ChangeStreamRequest(
         Optional<String> database,
@@ -34,7 +35,8 @@ public record ChangeStreamRequest(
         Before before,
         Optional<ResumeToken> start,
         boolean expanded,
-        Optional<String> shard) {
+        Optional<String> shard,
+        Optional<StreamPoll.Watcher> watcher) {
     /** The field in which a router passes the shard's name. */
     public static final String SHARD = "_shard";
 
@@ -78,6 +80,7 @@ public record ChangeStreamRequest(
         Before before = Before.OFF;
         Optional<ResumeToken> start = Optional.empty();
         Optional<String> shard = Optional.empty();
+        Optional<StreamPoll.Watcher> watcher = Optional.empty();
         boolean expanded = false;
         boolean all = false;
         int starts = 0;
@@ -103,6 +106,10 @@ public record ChangeStreamRequest(
                     if (InternalOptions.accept("$changeStream", option.getKey(), value)) {
                         continue;
                     }
+                    if (ofCluster && option.getKey().equals(StreamPoll.Watcher.OPTION)) {
+                        watcher = Optional.of(StreamPoll.Watcher.parse(value.asDocument()));
+                        continue;
+                    }
                     if (!ofCluster || !option.getKey().equals(SHARD) || !value.isString()) {
                         throw IDL_UNKNOWN_FIELD.because(
                                 "BSON field '$changeStream.%s' is an unknown field.", option.getKey());
@@ -118,7 +125,14 @@ public record ChangeStreamRequest(
             check(database, collection, all);
         }
         return new ChangeStreamRequest(
-                all ? Optional.empty() : Optional.of(database), collection, after, before, start, expanded, shard);
+                all ? Optional.empty() : Optional.of(database),
+                collection,
+                after,
+                before,
+                start,
+                expanded,
+                shard,
+                watcher);
     }
 
     private static void check(String database, Optional<String> collection, boolean all) {

@@ -8,6 +8,7 @@ import java.nio.ByteBuffer;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.HexFormat;
+import java.util.Objects;
 import org.bson.BsonString;
 
 /**
@@ -115,6 +116,11 @@ public record ResumeToken(long time, int step, String shard, int row, Kind kind,
         throw foreign();
     }
 
+    /** Returns the token in an event's {@code _id}. */
+    public static ResumeToken ofEvent(RawDocument event) {
+        return of(Objects.requireNonNull(event.find("_id")).document());
+    }
+
     private static ResumeToken read(byte[] bytes) {
         ByteBuffer buffer = ByteBuffer.wrap(bytes, 1, bytes.length - 1);
         long time = buffer.getLong();
@@ -143,6 +149,8 @@ public record ResumeToken(long time, int step, String shard, int row, Kind kind,
 
     @Override
     public int compareTo(ResumeToken other) {
-        return Arrays.compareUnsigned(bytes(), other.bytes());
+        return time != other.time
+                ? Long.compareUnsigned(time, other.time)
+                : Arrays.compareUnsigned(bytes(), other.bytes());
     }
 }

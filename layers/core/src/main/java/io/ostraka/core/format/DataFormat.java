@@ -80,7 +80,9 @@ public enum DataFormat {
     /** The snapshot history lasts an hour or as the cluster sets it, and range deletions can wait for it. */
     LONG_HISTORY(9),
     /** A shard key can lead through a field of a DBRef. Earlier releases cannot load such a key. */
-    REFERENCE_SHARD_KEYS(9);
+    REFERENCE_SHARD_KEYS(9),
+    /** A router polls all its change streams on a member at once, and asks the config servers which shards each needs. */
+    ROUTED_CHANGE_STREAMS(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

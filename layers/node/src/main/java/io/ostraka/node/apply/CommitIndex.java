@@ -5,9 +5,11 @@ import io.ostraka.storage.Family;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.StoreSnapshot;
 import java.nio.ByteBuffer;
+import java.util.LinkedHashSet;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.Objects;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -52,6 +54,20 @@ public final class CommitIndex implements AutoCloseable {
             }
             return false;
         }
+    }
+
+    /** Returns the commit times, up to a time, of the transactions that were applied here only after it. */
+    public static Set<Long> lateCommitTimes(StoreSnapshot store, long time) {
+        Set<Long> times = new LinkedHashSet<>();
+        try (Rows later = store.rows(Family.META, marker(time + 1), marker(-1))) {
+            for (boolean found = later.first(); found; found = later.next()) {
+                long commitTime = ByteBuffer.wrap(later.value()).getLong();
+                if (Long.compareUnsigned(commitTime, time) <= 0) {
+                    times.add(commitTime);
+                }
+            }
+        }
+        return times;
     }
 
     /** Whether the entries of the proposal at a time are listed here. */

@@ -6,10 +6,13 @@ import io.ostraka.command.admin.MapReduceCommand;
 import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.Usage;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.command.spec.ReplicationSpecs;
+import io.ostraka.command.watch.StreamPoll;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.backup.BackupProgress;
 import io.ostraka.node.command.collection.CloneCollectionAsCappedCommand;
@@ -142,6 +145,7 @@ public final class NodeCommands {
                             return new BsonDocument();
                         }),
                 member.set()));
+        all.add(pollStreams(member));
         all.addAll(new FsyncCommands(member.engine(), member.fsyncLock()).all());
         all.addAll(new MaintenanceCommands(member.snapshots(), member.compactor(), member.writeUnits()).all());
         new BackupCommands(
@@ -226,7 +230,14 @@ public final class NodeCommands {
                 insert,
                 update);
         AggregateCommand aggregate = new AggregateCommand(
-                reading, member.snapshots(), member::context, parts.cursors(), stages(parts), explaining, output);
+                reading,
+                member.snapshots(),
+                member::context,
+                parts.cursors(),
+                stages(parts),
+                explaining,
+                output,
+                member.changeStreams());
         List<Command<?>> all = new ArrayList<>(
                 new PlanCacheCommands(member.snapshots(), member.settings().address()).all());
         all.addAll(searchIndexes(member).all());
@@ -368,5 +379,16 @@ public final class NodeCommands {
         return Transactional.wrap(
                 new Transactional.Parts(member.snapshots(), member.transactions(), member.set(), snapshots(member)),
                 commands);
+    }
+
+    private static Command<?> pollStreams(Member member) {
+        SnapshotOpener reading = snapshots(member);
+        return CommandSpec.internal(
+                        StreamPoll.Request.NAME, CommandRequirements.Kind.CONTROL, StreamPoll.Request::parse)
+                .handle((request, operation) -> {
+                    reading.checkReplicating();
+                    request.reach().ifPresent(time -> reading.reach(time, StreamPoll.Request.NAME, operation));
+                    return member.changeStreams().poll(request, operation).toBson();
+                });
     }
 }

@@ -43,6 +43,8 @@ import io.ostraka.node.transaction.TransactionWriters;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.watch.ChangeStreams;
+import io.ostraka.node.watch.SharedOplogReader;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.DocumentPreparer;
 import io.ostraka.node.write.Indexer;
@@ -105,6 +107,7 @@ public final class Member implements AutoCloseable {
     private final Compactor compactor;
     private final HybridClock clock;
     private final Snapshots snapshots;
+    private final ChangeStreams changeStreams;
     private final Profiles profiles;
     private final WriteUnits units;
     private final WriteChecks checks;
@@ -157,6 +160,8 @@ public final class Member implements AutoCloseable {
         machine = StateMachine.open(
                 engine, clock, folder.stamp().memberId(), Optional.of(mark), RaftFolder.hasLog(folder.path()));
         snapshots = new Snapshots(engine, machine);
+        changeStreams = new ChangeStreams(
+                snapshots, new SharedOplogReader(snapshots, tasks, SharedOplogReader.QUEUE_BYTES), settings.ids());
 
         boolean fresh = machine.applied().index() == 0;
         IntSupplier stampedFormat = () -> folder.stamp().format();
@@ -451,6 +456,10 @@ public final class Member implements AutoCloseable {
 
     public Snapshots snapshots() {
         return snapshots;
+    }
+
+    public ChangeStreams changeStreams() {
+        return changeStreams;
     }
 
     /** How many writes of others were applied here. */

@@ -16,7 +16,20 @@ public final class Awaiting {
 
     /** Until when a request waits. */
     public static Deadline until(Operation asked) {
-        return asked.deadline().isNever() ? Deadline.in(asked.deadline().clock(), WAITS_MILLIS) : asked.deadline();
+        return asked.deadline().isNever() ? defaultDeadline(asked) : asked.deadline();
+    }
+
+    static Deadline defaultDeadline(Operation operation) {
+        return Deadline.in(operation.deadline().clock(), WAITS_MILLIS);
+    }
+
+    /** Waits for a future until shortly before a deadline. Returns false if no time was left. */
+    static boolean await(CompletableFuture<Void> news, Deadline until, Operation operation) {
+        long left = until.nanosLeft() - MARGIN_NANOS;
+        if (left > 0) {
+            var _ = operation.awaitData(() -> operation.waitFor(news, left));
+        }
+        return left > 0;
     }
 
     /**
@@ -25,16 +38,11 @@ public final class Awaiting {
      * @param operation the request, which does not fail by its time
      */
     public static boolean changeAfter(long seen, Snapshots snapshots, Deadline until, Operation operation) {
-        long left = until.nanosLeft() - MARGIN_NANOS;
-        if (left <= 0) {
-            return false;
-        }
         CompletableFuture<Void> change = snapshots.progress().reaches(seen + 1);
         try {
-            boolean unused = operation.awaitData(() -> operation.waitFor(change, left));
+            return await(change, until, operation);
         } finally {
             change.cancel(false);
         }
-        return true;
     }
 }

@@ -16,6 +16,7 @@ import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
 import java.util.Arrays;
 import java.util.List;
@@ -46,8 +47,8 @@ final class ChangeEvents {
         this.spec = spec;
     }
 
-    /** @param snapshot the present, where documents are looked up */
-    Shown of(OplogRow row, Snapshot snapshot) {
+    /** @param snapshots where {@code updateLookup} finds the current document */
+    Shown of(OplogRow row, Snapshots snapshots) {
         OplogRow.Header header = row.header();
         if (header.moved()) {
             return Shown.NOTHING;
@@ -56,7 +57,7 @@ final class ChangeEvents {
             case NOOP -> sharded(row);
             case COMMAND -> command(row);
             case INSERT, UPDATE, DELETE ->
-                spec.concerns(header.namespace()) ? new Shown(List.of(document(row, snapshot)), false) : Shown.NOTHING;
+                spec.concerns(header.namespace()) ? new Shown(List.of(document(row, snapshots)), false) : Shown.NOTHING;
         };
     }
 
@@ -79,7 +80,18 @@ final class ChangeEvents {
         return new Shown(List.of(event.build()), false);
     }
 
-    private static BsonDocument ns(Namespace namespace) {
+    /** Returns the namespaces whose streams can have an event for a command or no-op entry. */
+    static List<Namespace> namespacesOfCommand(OplogRow.Header header) {
+        RawDocument command = header.command().orElse(RawDocument.EMPTY);
+        if (header.kind() == OplogRow.Kind.NOOP && !"shardCollection".equals(command.firstName())) {
+            return List.of();
+        }
+        return "renameCollection".equals(command.firstName())
+                ? List.of(header.namespace(), Namespace.parse(command.find("to").string()))
+                : List.of(header.namespace());
+    }
+
+    static BsonDocument ns(Namespace namespace) {
         return new BsonDocument("db", new BsonString(namespace.database()))
                 .append("coll", new BsonString(namespace.collection()));
     }
@@ -106,7 +118,7 @@ final class ChangeEvents {
         };
     }
 
-    private RawDocument document(OplogRow row, Snapshot snapshot) {
+    private RawDocument document(OplogRow row, Snapshots snapshots) {
         OplogRow.Header header = row.header();
         Optional<RawDocument> update = header.update();
         String type = typeOfWrite(header);
@@ -118,7 +130,7 @@ final class ChangeEvents {
         if (header.kind() == OplogRow.Kind.INSERT || header.kind() == OplogRow.Kind.UPDATE && replaces) {
             event.put("fullDocument", row.after().orElseThrow());
         } else if (header.kind() == OplogRow.Kind.UPDATE) {
-            after(event, row, snapshot);
+            after(event, row, snapshots);
         }
         event.put("ns", RawDocument.of(ns(header.namespace())));
         header.documentKey().ifPresent(key -> event.put("documentKey", key));
@@ -133,16 +145,19 @@ final class ChangeEvents {
         return event.build();
     }
 
-    private void after(RawBuilder event, OplogRow row, Snapshot snapshot) {
+    private void after(RawBuilder event, OplogRow row, Snapshots snapshots) {
         switch (spec.after()) {
             case DEFAULT -> {}
             case WHEN_AVAILABLE, REQUIRED ->
                 event.put("fullDocument", row.after().orElseThrow());
             case LOOKUP -> {
                 // Privileges belong to the name. A lookup by UUID would follow a rename out of the user's reach.
-                Optional<RawDocument> now = snapshot.find(row.header().namespace())
-                        .filter(collection -> !collection.isView())
-                        .flatMap(collection -> now(row, snapshot, collection));
+                Optional<RawDocument> now;
+                try (Snapshot snapshot = snapshots.open()) {
+                    now = snapshot.find(row.header().namespace())
+                            .filter(collection -> !collection.isView())
+                            .flatMap(collection -> now(row, snapshot, collection));
+                }
                 if (now.isPresent()) {
                     event.put("fullDocument", now.get());
                 } else {

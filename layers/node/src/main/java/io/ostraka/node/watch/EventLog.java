@@ -4,6 +4,7 @@ import io.ostraka.node.apply.CommitIndex;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.Snapshot;
+import java.util.Comparator;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,10 +15,31 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class EventLog implements AutoCloseable {
     /** The first position that has not been read. */
-    record Position(long time, int step, int number) {}
+    record Position(long time, int step, int number) implements Comparable<Position> {
+        private static final Comparator<Position> ORDER = Comparator.comparing(Position::time, Long::compareUnsigned)
+                .thenComparingInt(Position::step)
+                .thenComparingInt(Position::number);
+
+        static Position after(long time) {
+            return new Position(time + 1, 0, 0);
+        }
+
+        boolean isAfter(long limit) {
+            return Long.compareUnsigned(time, limit) > 0;
+        }
+
+        @Override
+        public int compareTo(Position other) {
+            return ORDER.compare(this, other);
+        }
+    }
 
     /** An oplog entry with the time and number of its event. */
     record Entry(OplogRow row, int step) {
+        Position position() {
+            return new Position(row.time(), step, row.number());
+        }
+
         Position following() {
             return new Position(row.time(), step, row.number() + 1);
         }

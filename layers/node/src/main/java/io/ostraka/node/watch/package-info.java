@@ -1,14 +1,15 @@
 /**
- * Change streams: the oplog as clients see it.
+ * Change streams on a member, and the list of recent writes.
  *
- * <p><b>Way through.</b> {@link io.ostraka.command.watch.ChangeStreamRequest} is what {@code $changeStream} asks for,
- * {@link io.ostraka.node.watch.ChangeEvents} makes events of rows, {@link io.ostraka.node.watch.ChangeStream} is the cursor:
- * it reads the rows of a snapshot, gives the batch its resume token, and waits for the Applier where there is nothing new.
+ * <p>{@link io.ostraka.node.watch.SharedOplogReader} decodes each new oplog entry once, finds the streams that it may concern in a
+ * {@code SubscriptionIndex}, and queues it in their {@code Subscription}s. Each {@code ChangeStream} builds its events and runs the
+ * client's stages on its own request's thread. A stream that starts in the past, or whose entries were evicted, has a gap, which it
+ * reads from the store through an {@code EventLog}.
  *
- * <p><b>Always.</b> Only what is applied is shown, in the order of the log. What the mover writes is no change. A router, which
- * must know of every shard how far it has come, is answered when there is something to see and soon after anything was
- * applied.
+ * <p>A stream returns entries in the order of their commit times, and none beyond the earliest prepared transaction on its
+ * collections. The writes of migrations are not events.
  *
- * <p><b>Not here.</b> The bytes of resume tokens: {@code wire.watch}.
+ * <p>A client's cursor waits until it is woken. A router's cursor parks instead, and leaves a notification in
+ * {@code RouterMailboxes}. Before data format 9 it waits, and returns after any write to report its progress.
  */
 package io.ostraka.node.watch;

@@ -49,19 +49,20 @@ public final class DataCommands {
         RoutedWrites writes = new RoutedWrites(services);
         PipelineRunner pipelines = new PipelineRunner(
                 names, executor, config, outside, contexts, services.gather().times());
-        ExplainOnCluster explain = new ExplainOnCluster(
-                names,
-                executor,
-                config,
-                writes,
-                contexts,
-                new ExplainReply(services.shards(), services.cache(), process));
         WatchOnCluster watch = new WatchOnCluster(
                 services,
                 (namespace, filter, operation) -> pipelines.read(
                         namespace,
                         List.of(new RawBuilder().put("$match", filter).build()),
                         operation));
+        ExplainOnCluster explain = new ExplainOnCluster(
+                names,
+                executor,
+                config,
+                writes,
+                contexts,
+                watch,
+                new ExplainReply(services.shards(), services.cache(), process));
         CollectionCommands collections = new CollectionCommands(services);
         IndexCommands indexes = new IndexCommands(services);
         AggregateOnCluster aggregate = new AggregateOnCluster(

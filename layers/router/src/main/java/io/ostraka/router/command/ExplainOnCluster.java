@@ -27,6 +27,7 @@ import io.ostraka.router.gather.PlanExecutor;
 import io.ostraka.router.gather.RouterContexts;
 import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.plan.RouterQuery;
+import io.ostraka.router.watch.StreamSpec;
 import io.ostraka.router.write.RoutedWrites;
 import java.util.List;
 import java.util.Optional;
@@ -55,6 +56,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
     private final ConfigPassage config;
     private final RoutedWrites writes;
     private final RouterContexts contexts;
+    private final WatchOnCluster watch;
     private final ExplainReply replies;
 
     ExplainOnCluster(
@@ -63,6 +65,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
             ConfigPassage config,
             RoutedWrites writes,
             RouterContexts contexts,
+            WatchOnCluster watch,
             ExplainReply replies) {
         super(CrudSpecs.EXPLAIN);
         this.names = names;
@@ -70,6 +73,7 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         this.config = config;
         this.writes = writes;
         this.contexts = contexts;
+        this.watch = watch;
         this.replies = replies;
     }
 
@@ -119,8 +123,8 @@ final class ExplainOnCluster extends DeclaredCommand<ExplainRequest> {
         AggregateRequest request =
                 original.withPipeline(HybridSearch.expand(original.collection(), original.pipeline()));
         if (WatchOnCluster.concerns(request)) {
-            throw ErrorCode.COMMAND_NOT_SUPPORTED.because(
-                    "explain of a change stream is not supported by this version");
+            StreamSpec stream = watch.parse(request, operation);
+            return replies.changeStream(stream, watch.shards(stream, operation), command, operation);
         }
         if (request.collection().isEmpty()) {
             Pipeline pipeline = optimize(request, operation);

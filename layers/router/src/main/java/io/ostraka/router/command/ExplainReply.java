@@ -11,9 +11,12 @@ import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.plan.RouterQuery;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.routing.RoutingCache;
+import io.ostraka.router.watch.StreamSpec;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -170,6 +173,26 @@ final class ExplainReply {
                 .append("stages", Stage.toBson(pipeline.stages()));
         return RawDocument.of(
                 closing(new BsonDocument("splitPipeline", BsonNull.VALUE).append("mongos", router), command));
+    }
+
+    RawDocument changeStream(StreamSpec stream, Set<ShardId> read, RawDocument command, Operation operation) {
+        List<BsonDocument> pipeline =
+                stream.request().pipeline().stream().map(RawDocument::toBson).toList();
+        BsonArray onShards = new BsonArray(pipeline.subList(0, 1));
+        stream.shardStages().forEach(stage -> onShards.add(stage.toBson()));
+        BsonArray onRouter = new BsonArray(List.of(BsonDocument.parse("{$mergeCursors: {sort: {_id: 1}}}")));
+        if (stream.routerStages().isPresent()) {
+            onRouter.addAll(pipeline.subList(1, pipeline.size()));
+        }
+        BsonDocument shards = new BsonDocument();
+        for (ShardId shard : new TreeSet<>(read)) {
+            String host = registry.get(shard, operation).primary();
+            shards.append(shard.name(), new BsonDocument("host", new BsonString(host)));
+        }
+        BsonDocument reply = new BsonDocument("mergeType", new BsonString("mongos"))
+                .append("splitPipeline", new BsonDocument("shardsPart", onShards).append("mergerPart", onRouter))
+                .append("shards", shards);
+        return RawDocument.of(closing(reply, command));
     }
 
     private static BsonArray mergerPart(Pipeline.Split split) {

@@ -4,27 +4,30 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.EventCondition;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.pipeline.EventPipeline;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.router.gather.ClusterServices;
-import io.ostraka.router.watch.OpenStreams;
+import io.ostraka.router.watch.StreamOpener;
+import io.ostraka.router.watch.StreamSpec;
 import java.util.List;
 import java.util.Optional;
-import java.util.function.BiFunction;
+import java.util.Set;
 import org.bson.BsonNull;
 
 /**
- * {@code $changeStream} on a cluster: a stream on every shard, merged here. The client's stages run on the shards, unless
- * documents are looked up first, which may be on another shard by then: then they run here.
+ * Implements {@code $changeStream} on a router. The shards run the client's stages, except with {@code updateLookup}: the document
+ * may have moved to another shard, so the router looks it up and then runs them.
  */
 final class WatchOnCluster {
     /** Finds a document by its document key, wherever it is now. */
@@ -34,13 +37,13 @@ final class WatchOnCluster {
     }
 
     private final ClusterServices services;
-    private final OpenStreams streams;
+    private final StreamOpener streams;
     private final Lookup lookup;
 
     WatchOnCluster(ClusterServices services, Lookup lookup) {
         this.services = services;
         this.lookup = lookup;
-        streams = new OpenStreams(services);
+        streams = new StreamOpener(services);
     }
 
     static boolean concerns(AggregateRequest request) {
@@ -49,6 +52,17 @@ final class WatchOnCluster {
     }
 
     RawDocument run(AggregateRequest request, Operation operation) {
+        OpenCursor stream = streams.open(parse(request, operation), operation);
+        BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
+        return services.cursors().open(stream, request.namespace(), batch, false, false, operation);
+    }
+
+    /** Returns the shards that a stream reads once it has caught up. */
+    Set<ShardId> shards(StreamSpec spec, Operation operation) {
+        return streams.shards(spec, operation);
+    }
+
+    StreamSpec parse(AggregateRequest request, Operation operation) {
         operation.refuseInTransaction("$changeStream");
         ChangeStreamRequest watched = ChangeStreamRequest.parse(
                 request.database(),
@@ -64,12 +78,14 @@ final class WatchOnCluster {
                 Variables.of(request.let(), context),
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
-        boolean here = watched.after() == ChangeStreamRequest.After.LOOKUP;
-        Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish =
-                here ? Optional.of((event, reader) -> rest.apply(withDocument(event, reader))) : Optional.empty();
-        OpenCursor stream = streams.open(request, watched, stages, finish, operation);
-        BatchReply batch = BatchReply.first(request.namespace(), request.firstBatch());
-        return services.cursors().open(stream, request.namespace(), batch, false, false, operation);
+        return new StreamSpec(
+                request,
+                watched,
+                EventCondition.of(
+                        stages, watched, Collation.of(request.collation()).isSimple()),
+                watched.after() == ChangeStreamRequest.After.LOOKUP
+                        ? Optional.of((event, reader) -> rest.apply(withDocument(event, reader)))
+                        : Optional.empty());
     }
 
     /** An event of an update with the document as it is now. */

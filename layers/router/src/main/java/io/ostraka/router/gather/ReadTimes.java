@@ -18,6 +18,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
@@ -57,17 +58,19 @@ public final class ReadTimes {
 
     /**
      * Returns the time after which a new change stream reports writes: that of its request's arrival. If a clock is ahead,
-     * writes that had completed by then can have later times, so the stream starts at the latest time in the cluster.
+     * writes that had completed by then can have later times, so the stream starts at the latest time of its shards.
+     *
+     * @param seen the cluster time at the request's arrival
+     * @param read the shards that the stream reads, or empty for all
      */
-    public BsonTimestamp streamStart(Operation operation) {
+    public BsonTimestamp streamStart(BsonTimestamp seen, Optional<Set<ShardId>> read, Operation operation) {
         long arrivalMillis =
                 clock.wallMillis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos() - operation.startedNanos());
-        BsonTimestamp seen = afterClient(operation);
         var _ = shards.known(operation); // Loads the time encoding.
         long first = shards.timeEncoding().first(arrivalMillis).getValue();
         BsonTimestamp arrival = first == 0 ? seen : Collections.max(List.of(seen, new BsonTimestamp(first - 1)));
         time.heard(arrival, true);
-        fetchClusterTime();
+        fetchClusterTime(read);
         BsonTimestamp latest = time.clusterTime();
         return latest.compareTo(shards.timeEncoding().last(clock.wallMillis())) > 0 ? latest : arrival;
     }
@@ -108,8 +111,14 @@ public final class ReadTimes {
 
     /** Advances this router's cluster time to that of every replica set that replies. */
     public void fetchClusterTime() {
+        fetchClusterTime(Optional.empty());
+    }
+
+    private void fetchClusterTime(Optional<Set<ShardId>> only) {
         Operation bounded = Operation.ofProcess("ping", "admin", Deadline.in(clock, PING_TIMEOUT_MILLIS));
-        var _ = threads.all(Stream.concat(Stream.of(Shards.CATALOG), shards.known(bounded).stream())
+        var _ = threads.all(Stream.concat(
+                        Stream.of(Shards.CATALOG),
+                        only.map(Set::stream).orElseGet(() -> shards.known(bounded).stream()))
                 .<Callable<Boolean>>map(shard -> () -> ping(shard, bounded))
                 .toList());
     }

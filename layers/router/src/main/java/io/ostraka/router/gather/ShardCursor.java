@@ -1,7 +1,7 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.command.watch.StreamPoll;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -15,11 +15,11 @@ import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient.MemberReply;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Consumer;
-import org.bson.BsonTimestamp;
 import org.jspecify.annotations.Nullable;
 
 /** A cursor open on one shard, with the documents fetched and not yet taken. One thread at a time. */
@@ -45,6 +45,7 @@ public final class ShardCursor {
     private long id;
     private volatile long bufferedBytes;
     private Optional<RawDocument> resumeToken = Optional.empty();
+    private OptionalLong parkedIn = OptionalLong.empty();
 
     /** Takes over the cursor in a member's reply: {@code {cursor: {firstBatch, id, ns}}}. */
     public ShardCursor(ShardId shard, ReplicaSetClient set, MemberReply opened) {
@@ -117,6 +118,8 @@ public final class ShardCursor {
         id = cursor.find("id").int64();
         resumeToken = Optional.ofNullable(cursor.find("postBatchResumeToken"))
                 .map(field -> field.document().compact());
+        RawCursor mailbox = resumeToken.isPresent() ? cursor.find(StreamPoll.PARKED_IN) : null;
+        parkedIn = mailbox == null ? OptionalLong.empty() : OptionalLong.of(mailbox.int64());
         RawCursor element = cursor.find(batch).document().cursor();
         while (element.next()) {
             fetched.add(element.document());
@@ -187,12 +190,18 @@ public final class ShardCursor {
         take(reply.find("cursor").document(), "nextBatch");
     }
 
-    /** Lets the cursor's member come to a time. */
-    public void reach(BsonTimestamp time, Operation operation) {
-        RawDocument reach = new AdvanceTimeRequest(time).toRaw();
-        RawDocument unused = needsPrimary
-                ? set.run("admin", reach, Map.of(), true, operation)
-                : set.runOn(host, "admin", reach, operation);
+    public MemberLink member() {
+        return new MemberLink(set, host, needsPrimary);
+    }
+
+    /** Returns the ID of the mailbox in which the last reply parked this change stream's cursor. */
+    public OptionalLong parkedIn() {
+        return parkedIn;
+    }
+
+    /** Returns the documents that are fetched and not yet taken. */
+    public List<RawDocument> buffered() {
+        return List.copyOf(fetched);
     }
 
     /** Reads it to its end. */

@@ -1,286 +1,209 @@
 package io.ostraka.router.watch;
 
-import static io.ostraka.core.error.ErrorCode.CHANGE_STREAM_HISTORY_LOST;
-
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.remote.Shards;
 import java.util.ArrayDeque;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.Deque;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiFunction;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
-/**
- * The cursor of a change stream over all shards. The next event is the first of those the shards have brought, once every
- * shard that has brought none is known to have come to its place.
- */
-public final class ClusterStream implements OpenCursor {
-    private static final long WAITS_MILLIS = 1_000;
+/** The cursor of a change stream on a router. It returns an event once every other feed is known to have no earlier one. */
+@NullMarked
+final class ClusterStream implements OpenCursor {
+    private static final long DEFAULT_AWAIT_MILLIS = 1_000;
 
-    /** So long before its time is over a wait ends, so that the answer is not late. */
+    /** A wait ends this long before the client's deadline, so that the reply is not late. */
     private static final long MARGIN_NANOS = 2_000_000;
 
-    /** How far, in seconds of cluster time, a shard may stay behind others while the client has nothing to wait for. */
-    private static final long BEHIND_SECONDS = 2;
+    /** How many seconds an idle shard may keep the resume token behind the cluster time. */
+    private static final long MAX_TOKEN_LAG_SECONDS = 2;
 
-    /** Opens a feed of a shard after a place. */
-    @FunctionalInterface
-    interface Opener {
-        ShardFeed open(ShardId shard, long topologyTime, ResumeToken after);
-    }
-
-    private final List<ShardFeed> feeds;
-    private final Opener opener;
-    private final Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish;
-    private final EventAssembler assembler = new EventAssembler();
+    private final FeedSet feeds;
+    private final Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> routerStages;
     private final ResumeToken start;
+    private final ClusterTimeSource time;
+    private final EventAssembler assembler = new EventAssembler();
+
+    /** The fragments of the last event that was taken from a feed, until they fit into a batch. */
     private final Deque<RawDocument> pending = new ArrayDeque<>();
+
+    /** The position that the stream reaches when {@link #pending} is empty. */
     private ResumeToken taken;
-    private ResumeToken reached;
-    private boolean opened;
-    private boolean ended;
-    /** An error that is reported after the events that preceded it. */
+
+    private ResumeToken returned;
+    private boolean firstBatch = true;
+    private boolean invalidated;
+
+    /** An error that is reported after the events that precede it. */
     private Optional<CommandException> deferred = Optional.empty();
 
-    /**
-     * @param feeds one of each shard, and one of the list of shards
-     * @param opener for shards that are added
-     * @param finish what is left to do with each event here; empty if the shards run all stages
-     * @param start where the stream begins; nothing up to there is shown
-     */
-    ClusterStream(
-            List<ShardFeed> feeds,
-            Opener opener,
-            Optional<BiFunction<RawDocument, Operation, List<RawDocument>>> finish,
-            ResumeToken start) {
-        this.feeds = new ArrayList<>(feeds);
-        this.opener = opener;
-        this.finish = finish;
+    ClusterStream(FeedSet feeds, StreamSpec spec, ResumeToken start, ClusterTimeSource time) {
+        this.feeds = feeds;
         this.start = start;
+        this.time = time;
+        routerStages = spec.routerStages();
         taken = start;
-        reached = start;
+        returned = start;
     }
 
     @Override
-    public boolean fill(BatchReply batch, Operation asked) {
+    public boolean fill(BatchReply batch, Operation getMore) {
+        // The request's deadline is how long to wait for an event, not when to fail.
+        Operation operation = getMore.unhurried();
+        Deadline until = getMore.deadline().isNever()
+                ? Deadline.in(getMore.deadline().clock(), DEFAULT_AWAIT_MILLIS)
+                : getMore.deadline();
         try {
             if (deferred.isPresent()) {
                 throw deferred.get();
             }
-            return filled(batch, asked);
-        } catch (CommandException failed) {
-            if (batch.count() > 0) {
-                deferred = Optional.of(failed);
-                batch.with("postBatchResumeToken", reached.toRaw().toBson());
-                return false;
+            collect(batch, new Deadline(until.clock(), until.atNanos() - MARGIN_NANOS), operation);
+        } catch (CommandException error) {
+            if (batch.count() == 0) {
+                operation.checkAlive();
+                throw ResumableErrors.forClient(error);
             }
-            asked.unhurried().checkAlive();
-            throw ResumableErrors.forClient(failed);
+            deferred = Optional.of(error);
         }
+        batch.with("postBatchResumeToken", returned.toRaw().toBson());
+        return invalidated && pending.isEmpty() && deferred.isEmpty();
     }
 
-    private boolean filled(BatchReply batch, Operation asked) {
-        // The request's time is how long to wait for an event, not when to fail.
-        Operation operation = asked.unhurried();
-        Deadline until =
-                asked.deadline().isNever() ? Deadline.in(asked.deadline().clock(), WAITS_MILLIS) : asked.deadline();
-        boolean mayWait = opened;
-        opened = true;
-        while (!take(batch, operation)) {
-            // A request can fail after the client's wait has ended, and the next one would hide its error.
-            feeds.forEach(ShardFeed::check);
-            feeds.forEach(ShardFeed::ask);
-            long left = until.nanosLeft() - MARGIN_NANOS;
-            if (batch.count() > 0 || !mayWait || left <= 0) {
-                catchUp();
-                break;
-            }
-            await(left, operation);
-        }
-        batch.with("postBatchResumeToken", reached.toRaw().toBson());
-        return ended && pending.isEmpty();
-    }
-
-    /** Moves what can be shown into the batch; true if that is full, or the stream has ended. */
-    private boolean take(BatchReply batch, Operation operation) {
+    private void collect(BatchReply batch, Deadline until, Operation operation) {
+        boolean mayWait = !firstBatch;
+        firstBatch = false;
         while (true) {
-            while (!pending.isEmpty()) {
-                RawDocument event = pending.peek();
-                if (batch.isFull() || !batch.add(event)) {
-                    return true;
-                }
-                pending.remove();
-                reached = ResumeToken.of(event.find("_id").document());
+            feeds.updateTarget(operation);
+            CompletableFuture<Void> changed = feeds.changed().next();
+            if (merge(batch, operation)) {
+                return;
             }
-            if (!assembler.isIncomplete()) {
-                reached = max(reached, taken);
+            feeds.all().forEach(ShardFeed::fetchIfNeeded);
+            Optional<ResumeToken> blocked = nextPosition();
+            List<ShardFeed> behind = blocked.map(this::feedsBefore).orElse(List.of());
+            behind.forEach(feed -> feed.requestProgress(blocked.orElseThrow().time()));
+            if (batch.count() > 0 || !mayWait || until.hasPassed()) {
+                advanceIdleShards();
+                return;
             }
-            if (ended || batch.isFull()) {
+            if (blocked.isPresent()) {
+                awaitProgress(behind, blocked.get().time(), until, operation);
+            } else {
+                var _ = operation.awaitData(() -> operation.waitFor(changed, until.nanosLeft()));
+            }
+        }
+    }
+
+    /** Moves the events that are due into the batch. Returns true if that is full, or the stream has ended. */
+    private boolean merge(BatchReply batch, Operation operation) {
+        FeedHeap heads = null;
+        while (!takePending(batch)) {
+            if (heads == null) {
+                heads = new FeedHeap(feeds.all());
+            }
+            Optional<ResumeToken> narrowing = feeds.narrowingPoint();
+            ShardFeed first = heads.first();
+            if (narrowing.isPresent() && heads.areAllPast(narrowing.get())) {
+                feeds.narrow();
+                heads = null;
+            } else if (first == null) {
+                advanceToken(heads.lowWaterMark(routerStages.isPresent()));
+                return false;
+            } else if (first.shard().equals(Shards.CATALOG) && first.hasEvent()) {
+                ResumeToken position = first.position();
+                feeds.apply(first.take(), operation);
+                taken = position;
+                heads = null;
+            } else {
+                heads.removeFirst();
+                takeFrom(first, operation);
+                heads.add(first);
+            }
+        }
+        return true;
+    }
+
+    private boolean takePending(BatchReply batch) {
+        while (!pending.isEmpty()) {
+            if (batch.isFull() || !batch.add(pending.getFirst())) {
                 return true;
             }
-            Optional<ShardFeed> first = first();
-            if (first.isEmpty()) {
-                if (!assembler.isIncomplete()) {
-                    reached = max(reached, bound());
+            returned = ResumeToken.ofEvent(pending.remove());
+        }
+        advanceToken(taken);
+        return invalidated || batch.isFull();
+    }
+
+    private void advanceToken(ResumeToken to) {
+        if (!assembler.isIncomplete() && to.compareTo(returned) > 0) {
+            returned = to;
+        }
+    }
+
+    private void takeFrom(ShardFeed feed, Operation operation) {
+        ResumeToken position = feed.position();
+        // Without an event, the stream has ended with one that the client's stages filtered out.
+        if (feed.hasEvent()) {
+            for (RawDocument part : runRouterStages(feed.take(), operation)) {
+                if (ResumeToken.ofEvent(part).compareTo(start) > 0) {
+                    pending.add(part);
                 }
-                return false;
-            }
-            take(first.get(), operation);
-        }
-    }
-
-    private static ResumeToken max(ResumeToken a, ResumeToken b) {
-        return a.compareTo(b) >= 0 ? a : b;
-    }
-
-    /** The place up to which nothing can come any more. */
-    private ResumeToken bound() {
-        return feeds.stream()
-                .map(feed -> feed.next()
-                        .map(token -> ResumeToken.highWater(token.time() - 1))
-                        .orElseGet(() -> finish.isPresent() ? feed.reached().whole() : feed.reached()))
-                .min(Comparator.naturalOrder())
-                .orElseThrow();
-    }
-
-    /** The feed whose event, or end, is the next of all; empty where some feed may still bring an earlier one. */
-    private Optional<ShardFeed> first() {
-        feeds.forEach(ShardFeed::look);
-        Optional<ShardFeed> first = feeds.stream()
-                .filter(feed -> feed.peek() != null || feed.isOver())
-                .min(Comparator.comparing(ClusterStream::place));
-        return first.map(ClusterStream::place)
-                .filter(next -> feeds.stream().noneMatch(feed -> isBehind(feed, next)))
-                .flatMap(_ -> first);
-    }
-
-    private static ResumeToken place(ShardFeed feed) {
-        return feed.next().orElseGet(feed::reached);
-    }
-
-    private static boolean isBehind(ShardFeed feed, ResumeToken place) {
-        return feed.peek() == null && !feed.isOver() && feed.reached().compareTo(place) < 0;
-    }
-
-    private void take(ShardFeed from, Operation operation) {
-        taken = place(from);
-        RawDocument event = from.peek();
-        if (event != null && from.shard().equals(Shards.CATALOG)) {
-            from.poll();
-            shardsChanged(event);
-            return;
-        }
-        ended = taken.kind() == ResumeToken.Kind.INVALIDATE;
-        if (event == null) {
-            return; // the stream ended there with an event that the client's stages left out
-        }
-        from.poll();
-        for (RawDocument part : finished(event, operation)) {
-            if (ResumeToken.of(part.find("_id").document()).compareTo(start) > 0) {
-                pending.add(part);
             }
         }
+        // The router's fragments differ from the shard's, whose tokens the client must not see.
+        taken = routerStages.isPresent() ? position.whole() : position;
+        invalidated = position.kind() == ResumeToken.Kind.INVALIDATE;
     }
 
-    private List<RawDocument> finished(RawDocument event, Operation operation) {
-        if (finish.isEmpty()) {
-            return List.of(event);
+    private List<RawDocument> runRouterStages(RawDocument event, Operation operation) {
+        return routerStages
+                .map(stages -> assembler
+                        .add(event)
+                        .map(whole -> stages.apply(whole, operation))
+                        .orElse(List.of()))
+                .orElseGet(() -> List.of(event));
+    }
+
+    /** Returns the first event, end or narrowing that waits for the progress of other feeds. */
+    private Optional<ResumeToken> nextPosition() {
+        return Stream.concat(
+                        feeds.all().stream().filter(feed -> !feed.isPending()).map(ShardFeed::position),
+                        feeds.narrowingPoint().stream())
+                .min(Comparator.naturalOrder());
+    }
+
+    private List<ShardFeed> feedsBefore(ResumeToken position) {
+        return feeds.all().stream()
+                .filter(feed -> feed.isPending() && feed.position().compareTo(position) < 0)
+                .toList();
+    }
+
+    /** Waits for each feed in turn, because examining all of them after each reply would take quadratic time. */
+    private void awaitProgress(List<ShardFeed> behind, long needed, Deadline until, Operation operation) {
+        Deadline limit = feeds.isPolled() ? until : until.atMost(MemberPoller.ADVANCE_INTERVAL.toMillis());
+        for (ShardFeed feed : behind) {
+            var _ = operation.awaitData(
+                    () -> operation.await(feeds.changed(), () -> !feed.isStillBefore(needed), limit));
         }
-        // The client's fragments differ from the shard's, whose tokens it must not see.
-        taken = taken.whole();
-        return assembler
-                .add(event)
-                .map(whole -> finish.get().apply(whole, operation))
-                .orElse(List.of());
     }
 
-    /** A shard was added or removed. Everything any shard had before that has been taken. */
-    private void shardsChanged(RawDocument event) {
-        ShardId shard =
-                new ShardId(event.find("documentKey").document().find("_id").string());
-        Optional<ShardFeed> open =
-                feeds.stream().filter(feed -> feed.shard().equals(shard)).findFirst();
-        if (!event.find("operationType").string().equals("delete")) {
-            if (open.isEmpty()) {
-                long topologyTime = OpenStreams.topologyTime(
-                        event.find("fullDocument").document().toBson());
-                feeds.add(opener.open(shard, topologyTime, ResumeToken.highWater(taken.time() - 1)));
-            }
-            return;
-        }
-        ShardFeed removed = open.orElseThrow(() -> historyLost(shard));
-        feeds.remove(removed);
-        removed.close();
-    }
-
-    static CommandException historyLost(ShardId shard) {
-        return CHANGE_STREAM_HISTORY_LOST
-                .because(
-                        "Cannot resume the change stream: shard '%s' was removed after the resume point, and its "
-                                + "history is lost. Start from a later time.",
-                        shard.name())
-                .labelled("NonResumableChangeStreamError");
-    }
-
-    /** Waits for any shard to answer, and lets those that keep others waiting come to their time. */
-    private void await(long nanosAtMost, Operation operation) {
-        // Before anything is looked at: what is answered after this ends the wait.
-        CompletableFuture<?>[] answers = feeds.stream()
-                .map(ShardFeed::answer)
-                .filter(answer -> !answer.isDone())
-                .toArray(CompletableFuture<?>[]::new);
-        feeds.forEach(ShardFeed::check);
-        if (first().isPresent() || feeds.stream().anyMatch(ShardFeed::isUnasked)) {
-            return;
-        }
-        Optional<ResumeToken> earliest = earliestEvent();
-        long latest = latest();
-        if (earliest.isPresent()) {
-            List<ShardFeed> behind = feeds.stream()
-                    .filter(feed -> isBehind(feed, earliest.get()))
-                    .toList();
-            behind.forEach(feed -> feed.reach(latest));
-            // The event needs all of them. Waking for each reply would take quadratic time.
-            var _ = operation.waitFor(
-                    CompletableFuture.allOf(
-                            behind.stream().map(ShardFeed::answer).toArray(CompletableFuture<?>[]::new)),
-                    Math.min(nanosAtMost, ShardFeed.REACH_PAUSE_NANOS));
-        } else if (answers.length > 0) {
-            var _ = operation.awaitData(() -> operation.waitFor(CompletableFuture.anyOf(answers), nanosAtMost));
-        }
-        feeds.forEach(ShardFeed::check);
-    }
-
-    private Optional<ResumeToken> earliestEvent() {
-        return feeds.stream().flatMap(feed -> feed.next().stream()).min(Comparator.naturalOrder());
-    }
-
-    private long latest() {
-        return feeds.stream()
-                .map(feed -> max(place(feed), feed.reached()).time())
-                .max(Long::compareUnsigned)
-                .orElseThrow();
-    }
-
-    /** Advances the idle shards that hold back an event or the resume token, without waiting for them. */
-    private void catchUp() {
-        long latest = latest();
-        Optional<ResumeToken> earliest = earliestEvent();
-        for (ShardFeed feed : feeds) {
-            boolean behind =
-                    feed.peek() == null && (latest >>> 32) - (feed.reached().time() >>> 32) >= BEHIND_SECONDS;
-            if ((behind && !feed.isOver()) || (earliest.isPresent() && isBehind(feed, earliest.get()))) {
-                feed.reach(latest);
+    private void advanceIdleShards() {
+        long now = time.clusterTime().getValue();
+        for (ShardFeed feed : feeds.all()) {
+            if (feed.isPending() && (now >>> 32) - (feed.position().time() >>> 32) >= MAX_TOKEN_LAG_SECONDS) {
+                feed.advanceTo(now);
             }
         }
     }
@@ -288,13 +211,13 @@ public final class ClusterStream implements OpenCursor {
     @Override
     public void close() {
         pending.clear();
-        feeds.forEach(ShardFeed::close);
+        feeds.close();
     }
 
     @Override
     public long bufferedBytes() {
         return assembler.bufferedBytes()
                 + pending.stream().mapToLong(RawDocument::size).sum()
-                + feeds.stream().mapToLong(ShardFeed::bufferedBytes).sum();
+                + feeds.all().stream().mapToLong(ShardFeed::bufferedBytes).sum();
     }
 }

@@ -2,9 +2,9 @@ package io.ostraka.router.watch;
 
 import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.watch.ResumeToken;
+import io.ostraka.command.watch.StreamPoll;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
@@ -12,207 +12,255 @@ import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Signal;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardCursor;
+import java.util.Collections;
+import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.function.BiFunction;
 import org.bson.BsonTimestamp;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One shard's part of a stream: the cursor there, what it has brought, and how far it has come. Asks in the background, so
- * that no shard keeps another one's events waiting. One thread, but for what it does in the background by itself.
+ * One shard's part of a stream: its cursor, the events that it has returned, and its progress. Requests run in the background, so
+ * that a slow shard cannot delay the client's reply. A lost cursor is reopened at the feed's position.
+ *
+ * <p>One thread at a time uses a feed, and sees its state as of the last {@link #refresh}.
  */
+@NullMarked
 final class ShardFeed {
-    /** Events of one shard held at once. */
-    static final int HELD = 100;
+    @FunctionalInterface
+    interface Opener {
+        ShardCursor open(ResumeToken after, Optional<StreamPoll.Watcher> watcher, Operation operation);
+    }
 
-    /** How long a shard with nothing new keeps a question. */
-    private static final long WAITS_MILLIS = 1_000;
+    static final int BATCH_SIZE = 100;
 
-    /** A shard is asked to come to a time this often at most: each costs an entry in its log. */
-    static final long REACH_PAUSE_NANOS = 10_000_000;
+    /** How long a cursor that cannot park waits for events. */
+    private static final long AWAIT_MILLIS = 1_000;
 
-    /** How often in a row a broken cursor is opened again before the client is told. */
-    private static final int REOPENINGS = 3;
+    /** A parked cursor gets a request this often, which is half of the shard's default cursor timeout. */
+    private static final long KEEP_ALIVE_MILLIS = 300_000;
+
+    /** How many consecutive failures are hidden from the client. */
+    private static final int MAX_REOPENINGS = 3;
 
     private final ShardId shard;
     private final ClusterServices services;
-    private final BiFunction<ResumeToken, Operation, ShardCursor> opening;
-    private ResumeToken reached;
+    private final MemberPollers pollers;
+    private final Opener opener;
+    private final Signal changed;
 
-    /** What has been fetched so far; counts when the question is over, as only then its events can be seen. */
-    private ResumeToken fetched;
+    /** Empty before data format 9, in which cursors cannot park. */
+    private final Optional<FeedMonitor> monitor;
 
-    private volatile Optional<ShardCursor> cursor;
-    private CompletableFuture<Void> asking = CompletableFuture.completedFuture(null);
-    /** Whether the last question was over at the last look: an answer that comes between two looks changes nothing. */
-    private boolean idle = true;
-
-    private CompletableFuture<Void> reaching = CompletableFuture.completedFuture(null);
-    private long reachedAtNanos;
-    private int broken;
-
-    /** Holds a batch that arrives between requests, until the client's cursor is charged for it. */
+    /** Holds a batch that arrives between the client's requests, until the client's cursor is charged for it. */
     private final MemoryAccount prefetched = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
 
-    /**
-     * @param start the place it begins after
-     * @param opened where it is open already
-     * @param opening opens it after a place
-     */
+    // A running fetch owns these three fields.
+    private volatile Optional<ShardCursor> cursor = Optional.empty();
+    private ResumeToken fetched;
+    private int failures;
+
+    private CompletableFuture<Void> fetch = CompletableFuture.completedFuture(null);
+    private boolean fetching;
+    private Deadline keepAlive;
+    private ResumeToken position;
+    private @Nullable RawDocument head;
+    private CompletableFuture<Void> advance = CompletableFuture.completedFuture(null);
+    private Deadline nextAdvance;
+
+    /** Creates a feed without a cursor. {@code changed} is signalled when a refresh may show something new. */
     ShardFeed(
             ShardId shard,
-            ClusterServices services,
-            ResumeToken start,
-            Optional<ShardCursor> opened,
-            BiFunction<ResumeToken, Operation, ShardCursor> opening) {
+            ResumeToken after,
+            Opener opener,
+            Optional<FeedMonitor> monitor,
+            Signal changed,
+            MemberPollers pollers,
+            ClusterServices services) {
         this.shard = shard;
+        this.opener = opener;
+        this.monitor = monitor;
+        this.changed = changed;
+        this.pollers = pollers;
         this.services = services;
-        this.opening = opening;
-        reached = start;
-        fetched = start;
-        cursor = opened;
-        reachedAtNanos = services.clock().nanos() - REACH_PAUSE_NANOS;
-        cursor.ifPresent(this::taken);
+        fetched = after;
+        position = after;
+        keepAlive = Deadline.in(services.clock(), KEEP_ALIVE_MILLIS);
+        nextAdvance = Deadline.in(services.clock(), 0);
     }
 
     ShardId shard() {
         return shard;
     }
 
-    /** The place after everything it has brought. */
-    ResumeToken reached() {
-        if (idle) {
-            reached = fetched;
-        }
-        return reached;
+    Optional<StreamPoll.Watcher> watcher() {
+        return monitor.map(FeedMonitor::id);
     }
 
-    /** Its next event; null where none is here. */
-    RawDocument peek() {
-        return idle ? cursor.map(ShardCursor::peek).orElse(null) : null;
+    /** Takes over a cursor that was opened for this feed, or a cursor's next batch. */
+    void adopt(ShardCursor filled) {
+        cursor = Optional.of(filled);
+        filled.resumeToken().map(ResumeToken::of).ifPresent(token -> fetched = token);
+        filled.parkedIn().ifPresent(mailbox -> pollers.park(monitor.orElseThrow(), filled.member(), mailbox));
     }
 
-    /** The place of its next event. */
-    Optional<ResumeToken> next() {
-        RawDocument event = peek();
-        return event == null
-                ? Optional.empty()
-                : Optional.of(ResumeToken.of(event.find("_id").document()));
-    }
-
-    long bufferedBytes() {
-        if (asking.isDone()) {
-            prefetched.add(MemoryUse.RETAINED, -prefetched.held(MemoryUse.RETAINED));
-        }
-        return cursor.map(ShardCursor::bufferedBytes).orElse(0L);
-    }
-
-    void poll() {
-        RawDocument unused = cursor.orElseThrow().poll();
-    }
-
-    /** Whether the shard will tell nothing more, as the stream ended there, and all it told was taken. */
-    boolean isOver() {
-        return idle && cursor.map(ShardCursor::isOver).orElse(false);
-    }
-
-    /**
-     * Sees what has come. All else that is told here is as of the last look, so that who compares the feeds of several shards does
-     * not see one of them before an answer and after it.
-     */
-    void look() {
-        idle = asking.isDone();
-    }
-
-    /** Whether nothing is here and nothing is asked. */
-    boolean isUnasked() {
-        return idle && peek() == null && !isOver();
-    }
-
-    /** Asks for more in the background, where nothing is here and nothing is asked. */
-    void ask() {
-        if (isUnasked()) {
-            reached = fetched;
-            asking = services.threads().begin(this::fetch);
-            idle = false;
-        }
-    }
-
-    /** Is done when an answer has come. */
-    CompletableFuture<Void> answer() {
-        return asking;
-    }
-
-    /** @throws CommandException what the last question ended with */
-    void check() {
-        if (asking.isCompletedExceptionally()) {
+    /** Makes a finished request and the member's latest progress visible. Throws the error that a request has ended with. */
+    void refresh() {
+        if (fetching && fetch.isDone()) {
             try {
-                asking.join();
+                fetch.join();
             } catch (CompletionException failed) {
                 throw failed.getCause() instanceof RuntimeException known ? known : failed;
             }
+            fetching = false;
         }
+        if (!fetching && head == null) {
+            loadHead();
+        }
+    }
+
+    private void loadHead() {
+        head = cursor.map(ShardCursor::peek).orElse(null);
+        position = head == null ? afterFetched() : ResumeToken.ofEvent(head);
+    }
+
+    private ResumeToken afterFetched() {
+        ResumeToken polled = monitor.map(FeedMonitor::progress)
+                .filter(time -> time != 0)
+                .map(ResumeToken::highWater)
+                .orElse(fetched);
+        return Collections.max(List.of(fetched, polled));
+    }
+
+    /** Returns the token of the next event if there is one, and otherwise the token up to which none can follow. */
+    ResumeToken position() {
+        return position;
+    }
+
+    boolean hasEvent() {
+        return head != null;
+    }
+
+    /** Whether the stream has ended on this shard, and all its events were taken. */
+    boolean isExhausted() {
+        return !fetching && head == null && cursor.map(ShardCursor::isOver).orElse(false);
+    }
+
+    /** Whether an event may still arrive. */
+    boolean isPending() {
+        return head == null && !isExhausted();
+    }
+
+    RawDocument take() {
+        RawDocument event = cursor.orElseThrow().poll();
+        loadHead();
+        return event;
+    }
+
+    /** Returns the events that {@link #take} would return without another request. */
+    List<RawDocument> buffered() {
+        return fetching ? List.of() : cursor.map(ShardCursor::buffered).orElse(List.of());
+    }
+
+    /** Returns the token after the last batch. No request may be running. */
+    ResumeToken batchEnd() {
+        return fetched;
+    }
+
+    /** Starts a request if the cursor may have events and none is buffered. */
+    void fetchIfNeeded() {
+        if (fetching || !isPending() || (poller().isPresent() && !keepAlive.hasPassed())) {
+            return;
+        }
+        monitor.ifPresent(FeedMonitor::reset);
+        fetched = afterFetched();
+        keepAlive = Deadline.in(services.clock(), KEEP_ALIVE_MILLIS);
+        fetching = true;
+        fetch = services.threads().begin(this::fetch);
+        var _ = fetch.whenComplete((_, _) -> changed.signalAll());
+    }
+
+    private Optional<MemberPoller> poller() {
+        return monitor.flatMap(FeedMonitor::poller);
     }
 
     private void fetch() {
         Operation operation = Operation.ofProcess("getMore", "admin", Deadline.never(services.clock()));
         try {
-            if (cursor.isPresent()) {
-                cursor.get().fetch(HELD, OptionalLong.of(WAITS_MILLIS), operation);
-            } else {
-                cursor = Optional.of(opening.apply(fetched, operation));
-            }
-            ShardCursor filled = cursor.get();
+            Optional<ShardCursor> open = cursor;
+            open.ifPresent(known -> known.fetch(BATCH_SIZE, OptionalLong.of(AWAIT_MILLIS), operation));
+            ShardCursor filled = open.orElseGet(() -> opener.open(fetched, watcher(), operation));
             if (!prefetched.tryHold(MemoryUse.RETAINED, filled.bufferedBytes())) {
                 cursor = Optional.empty();
                 filled.close(services.clock());
                 throw MemoryAccount.overloaded(MemoryUse.RETAINED, filled.bufferedBytes());
             }
-            taken(filled);
-            broken = 0;
-        } catch (CommandException failed) {
-            if (!ResumableErrors.isResumable(failed) || ++broken > REOPENINGS) {
-                throw failed;
+            adopt(filled);
+            failures = 0;
+        } catch (CommandException error) {
+            if (!ResumableErrors.isResumable(error) || ++failures > MAX_REOPENINGS) {
+                throw error;
             }
             cursor = Optional.empty();
         }
     }
 
-    private void taken(ShardCursor from) {
-        from.resumeToken().map(ResumeToken::of).ifPresent(token -> fetched = token);
+    /** Whether a refresh would show nothing that helps an event at this time. */
+    boolean isStillBefore(long time) {
+        return fetching
+                ? !fetch.isDone()
+                : poller().isPresent()
+                        && Long.compareUnsigned(monitor.orElseThrow().progress(), time) < 0;
     }
 
-    /** Asks the shard to come to a time, if it was not asked a moment ago. */
-    void reach(long time) {
-        long now = services.clock().nanos();
-        boolean may = reaching.isDone() && now - reachedAtNanos >= REACH_PAUSE_NANOS;
-        if (may && cursor.isPresent()) {
-            ShardCursor there = cursor.get();
-            reachedAtNanos = now;
-            reaching = services.threads().begin(() -> {
-                Operation operation = Operation.ofProcess(
-                        AdvanceTimeRequest.NAME, "admin", Deadline.in(services.clock(), WAITS_MILLIS));
-                try {
-                    there.reach(new BsonTimestamp(time), operation);
-                } catch (CommandException failed) {
-                    // The question that waits there is told what is wrong; this is asked again.
-                    if (failed.code().kind() == ErrorCode.Kind.INTERNAL) {
-                        throw failed;
-                    }
-                }
-            });
+    /** Advances the shard to a time in the background, and signals when this feed has reached it. */
+    void requestProgress(long time) {
+        if (monitor.isPresent()) {
+            poller().ifPresent(poller -> poller.awaitProgress(monitor.orElseThrow(), time));
+        } else {
+            advanceTo(time);
         }
     }
 
-    /** Ends it, without waiting for it. */
+    /** Advances the shard to a time in the background. */
+    void advanceTo(long time) {
+        if (monitor.isPresent()) {
+            poller().ifPresent(poller -> poller.advanceTo(time));
+        } else if (advance.isDone() && nextAdvance.hasPassed()) {
+            nextAdvance = Deadline.in(services.clock(), MemberPoller.ADVANCE_INTERVAL.toMillis());
+            // An error is left to the cursor's own request.
+            cursor.map(ShardCursor::member)
+                    .ifPresent(member -> advance = services.threads()
+                            .begin(() -> member.run(
+                                    new AdvanceTimeRequest(new BsonTimestamp(time)).toRaw(),
+                                    Operation.ofProcess(
+                                            AdvanceTimeRequest.NAME,
+                                            "admin",
+                                            Deadline.in(services.clock(), MemberPoller.ADVANCE_TIMEOUT_MILLIS)))));
+        }
+    }
+
+    long bufferedBytes() {
+        if (fetch.isDone()) {
+            prefetched.add(MemoryUse.RETAINED, -prefetched.held(MemoryUse.RETAINED));
+        }
+        return cursor.map(ShardCursor::bufferedBytes).orElse(0L);
+    }
+
+    /** Closes the cursor in the background. */
     void close() {
-        CompletableFuture<Void> unused = asking.whenComplete((_, _) -> prefetched.close())
-                .whenComplete((_, _) -> cursor.filter(ShardCursor::isOpen)
-                        .ifPresent(open -> services.threads()
-                                .aside("closing a change stream on " + shard, () -> open.close(services.clock()))));
+        var _ = fetch.whenComplete((_, _) -> {
+            prefetched.close();
+            monitor.ifPresent(pollers::unregister);
+            cursor.filter(ShardCursor::isOpen)
+                    .ifPresent(open -> services.threads()
+                            .aside("closing a change stream on " + shard, () -> open.close(services.clock())));
+        });
     }
 }

@@ -1,15 +1,16 @@
 /**
- * Change streams through a router: those of all shards as one, in the order of cluster time.
+ * Change streams on a router: the events of several shards, merged in the order of cluster time.
  *
- * <p><b>Way through.</b> {@link io.ostraka.router.watch.OpenStreams} opens one stream on each shard and one on the config
- * servers' list of shards; {@link io.ostraka.router.watch.ShardFeed} is one of them,
- * {@link io.ostraka.router.watch.ClusterStream} the client's cursor over all.
+ * <ul>
+ *   <li>{@link io.ostraka.router.watch.StreamOpener} opens a stream. {@code StreamRouting} finds the shards that can have its events.
+ *   <li>A {@code ShardFeed} is its cursor on one shard. The {@code FeedSet} has one for each of those shards, and one on the config
+ *       servers, whose {@code PlacementEvent}s add and remove the others.
+ *   <li>{@code ClusterStream} merges the feeds. It returns an event when every other feed has passed that event's time. An idle shard
+ *       gets there by a replicated no-op, so its progress survives a failover.
+ *   <li>A cursor without events is parked, and gets no requests. One {@code MemberPoller} for each member fetches the progress of all
+ *       parked cursors, and learns which of them have events.
+ * </ul>
  *
- * <p><b>Always.</b> An event is shown when every other shard is known to have come to its time, so nothing is ever shown
- * late. A shard where nobody writes is asked to come there by an entry that changes nothing. Wherever a collection moves, its
- * shard is watched: a shard that is added is learned of, in its place in the order, before anything can be written to it. A
- * feed that breaks is opened again where it was.
- *
- * <p><b>Not here.</b> Events and tokens: {@code node.watch} and {@code wire.watch}.
+ * <p>Before data format 9, a stream reads all shards, and each of its cursors has a request waiting.
  */
 package io.ostraka.router.watch;

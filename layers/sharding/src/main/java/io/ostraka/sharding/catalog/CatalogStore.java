@@ -44,6 +44,11 @@ public interface CatalogStore {
         throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history");
     }
 
+    /** Returns the time of the latest write that reads see, for {@link #at}. */
+    default BsonTimestamp appliedTime() {
+        throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history");
+    }
+
     /** A cluster time after all that were given before. */
     BsonTimestamp tick();
 

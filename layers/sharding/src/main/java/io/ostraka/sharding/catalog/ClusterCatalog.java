@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
+import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
@@ -268,6 +269,24 @@ public final class ClusterCatalog {
     /** The placement of a tracked collection. */
     public Optional<RoutingTable> table(Namespace namespace) {
         return placement(namespace).map(CollectionPlacement::table);
+    }
+
+    /** Returns a collection's current placement together with its time. */
+    public StreamPlacement streamPlacement(Namespace namespace) {
+        // The lock keeps the cached table and the store in step.
+        return locked(namespace, () -> {
+            Optional<PlacementVersion> version =
+                    load(namespace).map(found -> found.table().highest());
+            BsonTimestamp time = store.appliedTime();
+            ClusterCatalog then = at(time);
+            return new StreamPlacement(
+                    time.getValue(),
+                    version,
+                    then.database(namespace.database()).map(DatabaseRow::primary),
+                    then.store.raw(COORDINATORS, new BsonDocument()).stream()
+                            .anyMatch(coordinator -> StreamPlacement.writesEvents(
+                                    coordinator.get("_id").asDocument(), namespace)));
+        });
     }
 
     /** The rows of a collection's chunks in order of keys; none if it is not tracked. */

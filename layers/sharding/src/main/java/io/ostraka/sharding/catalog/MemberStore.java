@@ -84,6 +84,13 @@ public final class MemberStore implements CatalogStore {
         return past;
     }
 
+    @Override
+    public BsonTimestamp appliedTime() {
+        BsonTimestamp time = new BsonTimestamp(views.time());
+        duty.checkNotCanceled(); // The caches of a former primary lack what its successor has written.
+        return time;
+    }
+
     /** Makes the capped collections there must be; nothing where they are. */
     public void prepare() {
         capped(Changelog.CHANGES, Changelog.CHANGES_BYTES);

@@ -8,10 +8,12 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
+import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
@@ -55,6 +57,7 @@ import org.bson.BsonTimestamp;
  * { _configsvrGetDatabase: "db", collections: b? } →  { database: {primary, version}?, closed?, collections: {name: shard ...}? }
  * { _configsvrCreateDatabase: "db", primaryShard? } →  { database: {primary, version} }
  * { _configsvrGetShards: 1 }                      →  { shards: [row ...], chunkBytes, dataFormat }
+ * { _configsvrGetStreamPlacement: "db.coll" }     →  { time, inDdl, version?, primary? }
  * { _configsvrRouterPing: "host:port", row }      →  { }
  * { _configsvrConfirm: 1 }                        →  { }   only from the config servers' primary
  * { _configsvrIsChanging: "db.coll" }             →  { changing: b }   whether a change has it, or may have it yet
@@ -89,6 +92,17 @@ final class RoutingCommands {
                         .handle((request, operation) -> withTopologyTime(create(request, operation))),
                 CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
                         .handle(this::shards),
+                CommandSpec.internal(
+                                StreamPlacement.COMMAND,
+                                CommandRequirements.Kind.READ,
+                                fields -> Namespace.parse(fields.ownString()))
+                        .handle((namespace, operation) -> {
+                            foreign.checkLookup(namespace.database(), operation);
+                            services.store().checkPresent();
+                            return withTopologyTime(services.catalog()
+                                    .streamPlacement(namespace)
+                                    .toBson());
+                        }),
                 CommandSpec.internal(RouterPingRequest.NAME, CommandRequirements.Kind.WRITE, RouterPingRequest::parse)
                         .handle(this::ping),
                 CommandSpec.internal(ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse)

@@ -6,10 +6,12 @@ import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.command.watch.ChangeStreamRequest;
+import io.ostraka.command.watch.EventCondition;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -31,7 +33,7 @@ import io.ostraka.node.view.CollectionSource;
 import io.ostraka.node.view.PipelinePlan;
 import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Snapshots;
-import io.ostraka.node.watch.ChangeStream;
+import io.ostraka.node.watch.ChangeStreams;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.expression.Variables;
@@ -66,6 +68,7 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
     private final Map<String, SourceStage> outside;
     private final QueryExplainer explaining;
     private final PipelineOutput output;
+    private final ChangeStreams streams;
 
     public AggregateCommand(
             SnapshotOpener reading,
@@ -74,12 +77,14 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             CursorRegistry cursors,
             Map<String, SourceStage> outside,
             QueryExplainer explaining,
-            PipelineOutput output) {
+            PipelineOutput output,
+            ChangeStreams streams) {
         super(CrudSpecs.AGGREGATE);
         this.reading = reading;
         this.snapshots = snapshots;
         this.contexts = contexts;
         this.output = output;
+        this.streams = streams;
         this.cursors = cursors;
         this.outside = Map.copyOf(outside);
         this.explaining = explaining;
@@ -163,14 +168,18 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                 request.collection(),
                 request.pipeline().getFirst().get("$changeStream"),
                 operation.client().ofCluster());
+        List<RawDocument> stages =
+                request.pipeline().subList(1, request.pipeline().size());
         EventPipeline rest = EventPipeline.parse(
-                request.pipeline().subList(1, request.pipeline().size()),
+                stages,
                 watched.before() == ChangeStreamRequest.Before.REQUIRED,
                 Variables.of(request.let(), context),
                 context,
                 (id, fragment) -> ResumeToken.of(id).fragment(fragment).toRaw());
 
-        ChangeStream stream = ChangeStream.open(snapshots, watched, rest::apply, operation);
+        EventCondition condition = EventCondition.of(
+                stages, watched, Collation.of(request.collation()).isSimple());
+        OpenCursor stream = streams.open(watched, condition, rest::apply, operation);
         return cursors.open(
                 reading.whileReplicating(stream),
                 request.namespace(),

@@ -14,18 +14,20 @@ record ReplicatedTail(OpenCursor inner, ReplicaSet set) implements OpenCursor {
     @Override
     public boolean fill(BatchReply batch, Operation operation) {
         boolean exhausted = inner.fill(batch, operation);
-        if (!exhausted && batch.count() == 0 && isRemoved()) {
-            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
-                    "This member no longer replicates from replica set %s. Reopen the cursor on another member.",
-                    set.name());
+        if (!exhausted && batch.count() == 0) {
+            checkReplicating(set);
         }
         return exhausted;
     }
 
-    private boolean isRemoved() {
+    static void checkReplicating(ReplicaSet set) {
         MemberState state = set.state();
-        return !set.standalone().isMaintenance()
-                && (state == MemberState.REMOVED || (state == MemberState.RECOVERING && set.hasEnded()));
+        if (!set.standalone().isMaintenance()
+                && (state == MemberState.REMOVED || (state == MemberState.RECOVERING && set.hasEnded()))) {
+            throw ErrorCode.NOT_PRIMARY_OR_SECONDARY.because(
+                    "This member no longer replicates from replica set %s. Reopen the cursor on another member.",
+                    set.name());
+        }
     }
 
     @Override

@@ -434,6 +434,11 @@ public final class SnapshotOpener {
         return new ReplicatedTail(tail, parts.set());
     }
 
+    /** Throws if this member has left its replica set, so that no write will arrive. */
+    public void checkReplicating() {
+        ReplicatedTail.checkReplicating(parts.set());
+    }
+
     /** Returns the operation's query context. */
     public RunContext context(Operation operation) {
         return ruled(parts.contexts().apply(new DocumentCursor.Puller(operation)), operation);
