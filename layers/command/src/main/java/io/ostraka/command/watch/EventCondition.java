@@ -21,8 +21,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public sealed interface EventCondition {
-    EventCondition ALWAYS = new And(List.of());
-
     record And(List<EventCondition> parts) implements EventCondition {}
 
     record Or(List<EventCondition> branches) implements EventCondition {}

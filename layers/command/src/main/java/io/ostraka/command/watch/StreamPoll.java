@@ -89,6 +89,8 @@ public final class StreamPoll {
     }
 
     /**
+     * A member's reply to a poll.
+     *
      * @param notified the feeds with a notification that has not been acknowledged
      * @param sequence the number of notifications that the mailbox has had
      */

@@ -198,7 +198,7 @@ final class FeedSet {
     }
 
     private void scheduleTarget() {
-        targetDue = routing.collection().map(_ -> Deadline.in(clock, 0));
+        targetDue = routing.collection().map(_ -> new Deadline(clock, clock.nanos()));
     }
 
     /** Fetches a target if the set may have too many feeds. A failure only delays the narrowing. */

@@ -92,7 +92,7 @@ final class ShardFeed {
         fetched = after;
         position = after;
         keepAlive = Deadline.in(services.clock(), KEEP_ALIVE_MILLIS);
-        nextAdvance = Deadline.in(services.clock(), 0);
+        nextAdvance = new Deadline(services.clock(), services.clock().nanos());
     }
 
     ShardId shard() {
