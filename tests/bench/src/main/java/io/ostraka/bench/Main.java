@@ -26,6 +26,7 @@ import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.size.UndoBench;
 import io.ostraka.bench.soak.SoakBench;
 import io.ostraka.bench.stream.StreamLatency;
+import io.ostraka.bench.stream.WatchersBench;
 import java.nio.file.Path;
 import java.util.Arrays;
 
@@ -64,6 +65,7 @@ public final class Main {
                    ostraka bench global [DIR]          global indexes and colocated joins on 12 shards, beside the MongoDB in DIR
                    ostraka bench hedging               read p99 with one slow secondary
                    ostraka bench streams [INSERTS]      how soon change streams tell of a write
+                   ostraka bench watchers [DIR] [NAME=VALUE ...]  CPU time per insert beside 1,000 change streams, and beside the MongoDB in DIR
                    ostraka bench lab [DOCUMENTS]        the shard key lab ranks 20 keys
                    ostraka bench lab-database [N]       the lab plans N collections in a 1 GB heap
                    ostraka bench lab-file [MB]          the lab streams a large file in a 1 GB heap
@@ -88,6 +90,7 @@ public final class Main {
                 MovesBench.run(rest.length == 0 ? 1 : Integer.parseInt(rest[0]), rest.length < 2 ? "all" : rest[1]);
             case "drain" -> DrainBench.run(rest.length == 0 ? 1_000 : Integer.parseInt(rest[0]));
             case "streams" -> StreamLatency.run(rest.length == 0 ? 500 : Integer.parseInt(rest[0]));
+            case "watchers" -> WatchersBench.run(Arrays.asList(rest));
             case "micro" -> org.openjdk.jmh.Main.main(rest);
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));

@@ -1,2 +1,2 @@
-/** How soon a change stream tells of a write: {@link io.ostraka.bench.stream.StreamLatency}. */
+/** The delay and the CPU cost of change streams. */
 package io.ostraka.bench.stream;
