@@ -25,7 +25,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class WatchedInserts implements AutoCloseable {
     private static final int WRITERS = 32;
-    private static final int CONCURRENT_OPENS = 50;
+    static final int CONCURRENT_OPENS = 50;
     private static final int TIMEOUT_SECONDS = 120;
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
     private static final AtomicLong NEXT_ID = new AtomicLong();

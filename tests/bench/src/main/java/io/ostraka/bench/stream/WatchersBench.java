@@ -40,7 +40,7 @@ public final class WatchersBench {
         streamClient = cluster.connect(router.getClusterDescription()
                         .getServerDescriptions()
                         .getFirst()
-                        .getAddress() + "/?maxPoolSize=0&");
+                        .getAddress() + "/?maxPoolSize=0&maxConnecting=" + WatchedInserts.CONCURRENT_OPENS + "&");
     }
 
     public static void run(List<String> arguments) throws IOException, InterruptedException {
