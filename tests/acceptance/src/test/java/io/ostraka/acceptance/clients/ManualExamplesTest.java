@@ -37,7 +37,10 @@ class ManualExamplesTest {
                             "users: 50000",
                             "1 / 2,1 / 1,2",
                             "Garden chair, Garden table / Oak 2, Elm 1 / 3,1 then 2",
-                            "Hourly means: 29.5, 89.5");
+                            "Hourly means: 29.5, 89.5",
+                            "Acme: insert 2, delete 2",
+                            "Shards of Acme's stream: 1",
+                            "Events per consumer: 12 + 7 + 11");
         }
     }
 }
