@@ -10,6 +10,7 @@ import io.ostraka.acceptance.backup.ToolRun;
 import io.ostraka.acceptance.histories.Bank;
 import io.ostraka.acceptance.histories.Increments;
 import io.ostraka.acceptance.histories.Paced;
+import io.ostraka.acceptance.histories.TenantEvents;
 import io.ostraka.acceptance.histories.UnderFaults;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Admin;
@@ -62,7 +63,8 @@ class RollbackTest {
             "{moveRange: 'd.ranged', min: {k: 5}, max: {k: MaxKey}}",
             "{moveRange: 'd.hashed', min: {k: {$numberLong: '0'}}, max: {k: MaxKey}}",
             "{moveRange: 'd.system.buckets.series', min: {meta: 5}, max: {meta: MaxKey}}",
-            "{moveRange: 'd.accounts', min: {_id: 9}, max: {_id: MaxKey}}");
+            "{moveRange: 'd.accounts', min: {_id: 9}, max: {_id: MaxKey}}",
+            "{moveRange: 'd.watched', min: {tenant: 1}, max: {tenant: MaxKey}}");
     private MixedCluster cluster;
     private ReplicaSet config;
     private List<ReplicaSet> shards;
@@ -99,8 +101,11 @@ class RollbackTest {
         routers = List.of(cluster.startRouter(config, release), cluster.startRouter(config, release));
         routers.getFirst().addShards(shards.toArray(ReplicaSet[]::new));
         history = new DocumentHistory(DATABASES.getFirst(), release, seed);
-        List<Workload> workloads =
-                List.of(new Paced(history, WRITE_PAUSE), new Paced(bank, PAUSE), new Paced(new Increments(), PAUSE));
+        List<Workload> workloads = List.of(
+                new Paced(history, WRITE_PAUSE),
+                new Paced(bank, PAUSE),
+                new Paced(new Increments(), PAUSE),
+                new Paced(new TenantEvents(), PAUSE.dividedBy(2)));
 
         try (MongoClient client = connect()) {
             Admin admin = new Admin(client);
