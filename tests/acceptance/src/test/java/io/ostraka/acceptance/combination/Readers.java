@@ -18,7 +18,7 @@ final class Readers {
     private final Cluster cluster;
     private final Model model;
     private final PastReaders past;
-    private final Map<Slot, ChangeStreamReplica> streams = new LinkedHashMap<>();
+    private final Map<Slot, StreamReaders> streams = new LinkedHashMap<>();
 
     Readers(Cluster cluster, Model model) {
         this.cluster = cluster;
@@ -41,7 +41,7 @@ final class Readers {
         streams.values().removeIf(stream -> {
             boolean ended = !stream.follows(model);
             if (ended) {
-                stream.disconnect();
+                stream.finish();
             }
             return ended;
         });
@@ -50,7 +50,7 @@ final class Readers {
             readers.add(QueryReaders.onRouter(turn)::checkScansAndIndexes);
             readers.add(QueryReaders.onRouter(turn)::checkMergedResults);
             readers.add(() -> CatalogReaders.checkCollection(turn));
-            readers.add(() -> checkChangeStream(turn));
+            readers.add(() -> checkChangeStreams(turn));
             if (random.nextInt(Slot.ALL.size()) == 0) {
                 readers.add(() -> past.start(turn));
             }
@@ -68,12 +68,13 @@ final class Readers {
         past.finishCursors();
     }
 
-    private void checkChangeStream(Turn turn) {
-        ChangeStreamReplica stream = streams.computeIfAbsent(turn.slot(), _ -> new ChangeStreamReplica(turn));
-        if (!stream.catchUp()) {
-            streams.put(turn.slot(), new ChangeStreamReplica(turn));
-        } else if (turn.random().nextInt(3) == 0) {
-            stream.disconnect();
+    private void checkChangeStreams(Turn turn) {
+        StreamReaders readers = streams.computeIfAbsent(turn.slot(), _ -> new StreamReaders(turn));
+        // The number of draws depends on timing, which must not change what other readers draw.
+        Turn own =
+                new Turn(cluster, model, turn.slot(), new Random(turn.random().nextLong()));
+        if (!readers.check(own)) {
+            streams.put(turn.slot(), new StreamReaders(turn));
         }
     }
 
