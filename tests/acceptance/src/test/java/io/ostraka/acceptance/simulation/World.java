@@ -161,6 +161,10 @@ final class World implements AutoCloseable {
         return new Client(client, routers.getLast().address(), scheduler, ids);
     }
 
+    Client clientOfShard(int shard) {
+        return new Client(client, members.get(1 + shard).address(), scheduler, ids);
+    }
+
     String configAddress() {
         return members.getFirst().address();
     }
