@@ -5,8 +5,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.acceptance.simulation.Mutant;
 import io.ostraka.acceptance.support.TestSize;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Random;
 import java.util.Set;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.Tag;
@@ -96,6 +98,34 @@ class CombinationTest {
             }
         }
         throw new AssertionError("No seed from " + first + " found the mutant");
+    }
+
+    @Test
+    void aChangeStreamThatMissesANewOwnerIsFound() {
+        for (long seed = 1; seed <= MAX_MUTANT_SEEDS; seed++) {
+            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+            Run.Outcome outcome = Run.replay(setup, Mutant.STREAM_MISSES_RECIPIENT, migrations(seed));
+            if (outcome.failure().isPresent()) {
+                System.out.println(
+                        setup + " found the mutant after " + outcome.steps().size() + " steps");
+                assertThat(outcome.failure().get()).as("%s", setup).hasStackTraceContaining("The change stream");
+                assertPasses(setup, Run.replay(setup, Mutant.NONE, outcome.steps()));
+                return;
+            }
+        }
+        throw new AssertionError("No seed found the mutant");
+    }
+
+    /** Returns steps that shard a collection, and then move its chunks between writes. */
+    private static List<Step> migrations(long seed) {
+        Random random = Setup.randomOf(seed);
+        List<Action> actions = new ArrayList<>(List.of(ShapeActions.CREATE, KeyActions.SHARD));
+        for (int i = 0; i < 4; i++) {
+            actions.addAll(List.of(ChunkActions.MOVE, WriteActions.MIXED));
+        }
+        return actions.stream()
+                .map(action -> new Step(action, Slot.ALL.getFirst(), random.nextLong()))
+                .toList();
     }
 
     private static void assertPasses(Setup setup, Run.Outcome outcome) {

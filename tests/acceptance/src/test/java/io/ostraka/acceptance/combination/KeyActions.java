@@ -33,8 +33,10 @@ final class KeyActions {
             "{'nested.x': 1, u: 1}");
     private static final List<String> SERIES_KEYS = List.of("{k: 1}", "{k: 'hashed'}", "{k: 1, t: 1}", "{t: 1}");
 
+    static final Action SHARD = new Action("shard", 5, "shardCollection", UNSHARDED, KeyActions::shard);
+
     static final List<Action> ALL = List.of(
-            new Action("shard", 5, "shardCollection", UNSHARDED, KeyActions::shard),
+            SHARD,
             new Action("shard with a default", 1, "setShardKey", EXISTS, KeyActions::setDefault),
             new Action("colocate", 2, "", SHARDED, KeyActions::colocate),
             new Action("refine", 2, "refineCollectionShardKey", SHARDED, KeyActions::refine),

@@ -16,6 +16,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiConsumer;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.function.UnaryOperator;
 
 /**
  * A network that loses connections: before a request is sent, after it is sent, and when its answer arrives; and on which
@@ -41,6 +42,7 @@ public final class LossyNetwork implements Network {
     private volatile long largeReplySeconds;
     private final Map<String, Duration> replyDelays = new ConcurrentHashMap<>();
     private volatile BiConsumer<String, byte[]> observer = (_, _) -> {};
+    private volatile UnaryOperator<byte[]> replyEditor = UnaryOperator.identity();
     private volatile Predicate<byte[]> dropped = _ -> false;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong frames = new AtomicLong();
@@ -91,6 +93,11 @@ public final class LossyNetwork implements Network {
     /** Loses the connection instead of sending a matching request. */
     public void drop(Predicate<byte[]> requests) {
         dropped = requests;
+    }
+
+    /** Replaces each reply by the editor's result. */
+    public void editReplies(UnaryOperator<byte[]> editor) {
+        replyEditor = editor;
     }
 
     public long framesSent() {
@@ -158,7 +165,7 @@ public final class LossyNetwork implements Network {
                 pause(1_000_000_000);
                 progress.incrementAndGet();
             }
-            return frame;
+            return frame == null ? null : replyEditor.apply(frame);
         }
 
         @Override

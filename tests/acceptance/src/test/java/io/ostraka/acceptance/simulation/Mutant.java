@@ -12,5 +12,8 @@ public enum Mutant {
     /** A participant aborts a prepared transaction without its coordinator's decision. */
     ABORTS_PREPARED,
     /** A read of the oplog looks up the record IDs of ingested documents, and caches each miss under the record's number. */
-    OPLOG_READ_CACHES_MISSES
+    OPLOG_READ_CACHES_MISSES,
+
+    /** A change stream never learns that a migration has started, and so does not read the recipient in time. */
+    STREAM_MISSES_RECIPIENT
 }

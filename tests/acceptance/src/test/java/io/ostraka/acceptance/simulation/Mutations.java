@@ -23,7 +23,10 @@ import io.ostraka.sharding.state.MigrationDonorState;
 import io.ostraka.sharding.state.MigrationRecipientDocument;
 import io.ostraka.sharding.state.MigrationRecipientState;
 import io.ostraka.storage.CacheMutation;
+import java.nio.ByteBuffer;
+import java.nio.ByteOrder;
 import java.nio.charset.StandardCharsets;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -31,13 +34,19 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 
 /** Does to the shards of a world what a {@link Mutant} would, from outside. */
 final class Mutations {
     private static final long LOOKS_NANOS = 2_000_000;
     private static final long UNBLOCKS_NANOS = 10_000_000;
     private static final long WAITS_NANOS = 30_000_000;
+    private static final BsonDocument MIGRATION_PLANS = BsonDocument.parse("{db: 'config', coll: 'movePlans'}");
+
+    /** The header, the flags and the kind of the only section. */
+    private static final int REPLY_BODY_OFFSET = 21;
 
     private final Mutant mutant;
     private final Scheduler clock;
@@ -58,6 +67,31 @@ final class Mutations {
         if (mutant == Mutant.OPLOG_READ_CACHES_MISSES) {
             network.observeWithAddress(this::beforeRequest);
         }
+        if (mutant == Mutant.STREAM_MISSES_RECIPIENT) {
+            network.editReplies(Mutations::withoutMigrationEvents);
+        }
+    }
+
+    /** Removes the change events of {@code config.movePlans} from a cursor's reply. */
+    private static byte[] withoutMigrationEvents(byte[] frame) {
+        if (!new String(frame, StandardCharsets.ISO_8859_1).contains("movePlans")) {
+            return frame;
+        }
+        byte[] body = Arrays.copyOfRange(frame, REPLY_BODY_OFFSET, frame.length);
+        BsonDocument reply = RawDocument.of(body).toBson().clone();
+        for (BsonValue field : reply.getDocument("cursor", new BsonDocument()).values()) {
+            if (field instanceof BsonArray batch) {
+                batch.removeIf(
+                        event -> MIGRATION_PLANS.equals(event.asDocument().get("ns")));
+            }
+        }
+        byte[] edited = RawDocument.of(reply).toByteArray();
+        return ByteBuffer.allocate(REPLY_BODY_OFFSET + edited.length)
+                .order(ByteOrder.LITTLE_ENDIAN)
+                .put(frame, 0, REPLY_BODY_OFFSET)
+                .put(edited)
+                .putInt(0, REPLY_BODY_OFFSET + edited.length)
+                .array();
     }
 
     private void beforeRequest(String address, byte[] frame) {

@@ -208,7 +208,13 @@ class SimulationTest {
     @ParameterizedTest
     @EnumSource(
             mode = EnumSource.Mode.EXCLUDE,
-            names = {"NONE", "ABORTS_PREPARED", "FOLLOWS_FROM_A_NEW_TIME", "OPLOG_READ_CACHES_MISSES"})
+            names = {
+                "NONE",
+                "ABORTS_PREPARED",
+                "FOLLOWS_FROM_A_NEW_TIME",
+                "OPLOG_READ_CACHES_MISSES",
+                "STREAM_MISSES_RECIPIENT"
+            })
     @Tag("scaled")
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);
