@@ -144,6 +144,35 @@ class ChangeStreamRoutingTest {
     }
 
     @Test
+    void aStreamFollowsACollectionFromBeforeItsCreationAndNarrowsAgain() throws IOException {
+        run(4, cluster -> {
+            try (SimulatedStream tenant = cluster.watch("later", TENANT_OF_SHARD_1)) {
+                List<Integer> inserted = new ArrayList<>();
+                for (String command : List.of(
+                        "{movePrimary: 'd', to: 'shard2'}",
+                        "{moveCollection: 'd.later', toShard: 'shard3'}",
+                        "{shardCollection: 'd.later', key: {_id: 'hashed'}}",
+                        "{reshardCollection: 'd.later', key: {k: 1}, numInitialChunks: 1}",
+                        "{moveChunk: 'd.later', find: {k: 150}, to: 'shard0'}",
+                        "{unshardCollection: 'd.later', toShard: 'shard1'}")) {
+                    cluster.admin(command);
+                    cluster.client.once(
+                            World.DATABASE,
+                            BsonDocument.parse(
+                                    "{createIndexes: 'later', indexes: [{key: {_id: 'hashed'}, name: 'hashed'}]}"));
+                    inserted.add(cluster.insert("later", 150));
+                }
+                cluster.pause(Duration.ofSeconds(30));
+                IntStream.of(0, 2, 3)
+                        .forEach(shard -> cluster.world.member(1 + shard).close());
+                inserted.add(cluster.insert("later", 150));
+                tenant.await(inserted.getLast());
+                assertThat(tenant.ids()).isEqualTo(inserted);
+            }
+        });
+    }
+
+    @Test
     void aPreparedTransactionHoldsBackOnlyTheStreamsOnItsCollections() throws IOException {
         run(4, cluster -> {
             try (SimulatedStream plain = cluster.watch("plain", "{}");
