@@ -17,7 +17,7 @@ final class StreamConsumer {
     private final Cluster cluster;
     private final String database;
     private final BsonDocument aggregate;
-    private final Consumer<BsonDocument> listener;
+    private Consumer<BsonDocument> listener;
     private BsonDocument position;
     private Optional<Cursor> cursor = Optional.empty();
 
@@ -71,8 +71,23 @@ final class StreamConsumer {
         cursor = Optional.empty();
     }
 
-    /** Delivers events until the assertions hold. */
+    /** Delivers events until the assertions hold. They and the listener report a wrong event as an {@code IllegalStateException}. */
     void readUntil(Runnable assertions) {
+        try {
+            poll(assertions);
+        } catch (IllegalStateException wrong) {
+            if (cluster.transcript().removals() == 0) {
+                throw wrong;
+            }
+            // A stream that lacks a removed shard's events fails only when it reaches the removal.
+            listener = _ -> {};
+            poll(() -> {
+                throw new AssertionError("The change stream is wrong, and reports no lost history", wrong);
+            });
+        }
+    }
+
+    private void poll(Runnable assertions) {
         AtomicInteger attempts = new AtomicInteger();
         cluster.eventually(() -> {
             // The first attempts poll. Later ones wait, which spares many comparisons of a long backlog.
