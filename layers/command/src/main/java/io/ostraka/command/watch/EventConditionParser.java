@@ -15,30 +15,43 @@ import org.jspecify.annotations.NullMarked;
 /** Extracts an {@link EventCondition} from a pipeline. Whatever it does not recognize counts as true. */
 @NullMarked
 record EventConditionParser(ChangeStreamRequest request, boolean simpleCollation) {
+    /**
+     * A deeper or wider {@code $or} counts as true. The filter that a router makes of a condition is deeper and larger than the
+     * client's, and must stay within the limits of a request.
+     */
+    private static final int MAX_OR_DEPTH = 16;
+
+    private static final int MAX_OR_BRANCHES = 1_000;
+
     private static final EventCondition IS_UPDATE = In.of("operationType", List.of(new BsonString("update")));
 
     EventCondition parse(List<RawDocument> stages) {
         List<EventCondition> parts = new ArrayList<>();
         stages.stream()
                 .takeWhile(stage -> "$match".equals(stage.firstName()))
-                .forEach(stage -> addFilter(stage.toBson().getDocument("$match"), parts));
+                .forEach(stage -> addFilter(stage.toBson().getDocument("$match"), 0, parts));
         return new And(List.copyOf(parts));
     }
 
-    private void addFilter(BsonDocument filter, List<EventCondition> parts) {
+    private void addFilter(BsonDocument filter, int orDepth, List<EventCondition> parts) {
         filter.forEach((name, value) -> {
             switch (name) {
-                case "$and" -> value.asArray().forEach(part -> addFilter(part.asDocument(), parts));
-                case "$or" ->
-                    parts.add(new Or(value.asArray().stream().map(this::branch).toList()));
+                case "$and" -> value.asArray().forEach(part -> addFilter(part.asDocument(), orDepth, parts));
+                case "$or" -> {
+                    if (orDepth < MAX_OR_DEPTH && value.asArray().size() <= MAX_OR_BRANCHES) {
+                        parts.add(new Or(value.asArray().stream()
+                                .map(each -> branch(each, orDepth + 1))
+                                .toList()));
+                    }
+                }
                 default -> addField(name, value, parts);
             }
         });
     }
 
-    private EventCondition branch(BsonValue filter) {
+    private EventCondition branch(BsonValue filter, int orDepth) {
         List<EventCondition> parts = new ArrayList<>();
-        addFilter(filter.asDocument(), parts);
+        addFilter(filter.asDocument(), orDepth, parts);
         return new And(List.copyOf(parts));
     }
 
