@@ -161,6 +161,7 @@ final class FeedSet {
                 }
             }
             case PlacementEvent.Ddl _ -> readAll(time, operation);
+            case PlacementEvent.OtherRename _ -> {}
         }
     }
 

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.Document;
@@ -33,6 +34,12 @@ sealed interface PlacementEvent {
 
     /** The collection or its database was dropped or untracked, or such an operation is running. */
     record Ddl() implements PlacementEvent {}
+
+    /**
+     * Another collection of the database is being renamed to another name, or its rename has ended. The end does not name the
+     * target, so only a stream that has passed the rename's start may ignore it.
+     */
+    record OtherRename() implements PlacementEvent {}
 
     /**
      * Returns the stages that select these events from a stream on {@code config}.
@@ -85,8 +92,18 @@ sealed interface PlacementEvent {
             default ->
                 collection
                         .filter(namespace -> StreamPlacement.writesEvents(id.asDocument(), namespace))
-                        .map(_ -> new Ddl());
+                        .map(namespace ->
+                                isOtherRename(id.asDocument(), written, namespace) ? new OtherRename() : new Ddl());
         };
+    }
+
+    private static boolean isOtherRename(
+            BsonDocument coordinatorId, Optional<BsonDocument> written, Namespace namespace) {
+        BsonString name = new BsonString(namespace.toString());
+        return coordinatorId.getString("type").getValue().equals(StreamPlacement.RENAME)
+                && !coordinatorId.getString("ns").equals(name)
+                && written.filter(coordinator -> coordinator.getString("to").equals(name))
+                        .isEmpty();
     }
 
     /** Returns when the shard of a {@code config.shards} document was added. */

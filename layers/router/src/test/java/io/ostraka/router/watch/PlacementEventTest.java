@@ -1,0 +1,47 @@
+package io.ostraka.router.watch;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.watch.PlacementEvent.Ddl;
+import io.ostraka.router.watch.PlacementEvent.OtherRename;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.junit.jupiter.api.Test;
+
+class PlacementEventTest {
+    @Test
+    void onlyARenameFromOrToTheCollectionWidensAnOpenStream() {
+        assertThat(parse(rename("db.c", "db.x"))).contains(new Ddl());
+        assertThat(parse(rename("db.x", "db.c"))).contains(new Ddl());
+        assertThat(parse(rename("db.x", "db.y"))).contains(new OtherRename());
+        assertThat(parse(endOfRename("db.x"))).contains(new OtherRename());
+        assertThat(parse(rename("other.x", "other.c"))).isEmpty();
+    }
+
+    @Test
+    void aStreamThatResumesBeforeTheEndOfARenameReadsAllShards() {
+        StreamTarget target = new StreamTarget(1, Set.of(new ShardId("a")), Optional.empty());
+        assertThat(target.shardsBefore(List.of(parse(endOfRename("db.x")).orElseThrow())))
+                .isEmpty();
+    }
+
+    private static BsonDocument rename(String from, String to) {
+        return endOfRename(from).append("fullDocument", new BsonDocument("to", new BsonString(to)));
+    }
+
+    private static BsonDocument endOfRename(String from) {
+        return BsonDocument.parse(
+                "{ns: {db: 'config', coll: 'coordinators'}, documentKey: {_id: {type: 'renameCollection', ns: '" + from
+                        + "'}}}");
+    }
+
+    private static Optional<PlacementEvent> parse(BsonDocument event) {
+        return PlacementEvent.parse(RawDocument.of(event), Optional.of(new Namespace("db", "c")));
+    }
+}
