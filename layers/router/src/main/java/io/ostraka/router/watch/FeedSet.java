@@ -12,6 +12,7 @@ import io.ostraka.core.time.Signal;
 import io.ostraka.router.remote.Shards;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -92,6 +93,7 @@ final class FeedSet {
                 target.flatMap(known -> eventsThrough(known.time(), catalog).flatMap(known::shardsBefore));
         readsAll = shards.isEmpty();
         if (readsAll) {
+            checkNoShardWasRemoved(catalog);
             scheduleTarget();
         } else {
             generation = target.flatMap(StreamTarget::generation);
@@ -99,6 +101,23 @@ final class FeedSet {
         }
         factory.open(shards.orElseGet(() -> routing.shardsAt(start.time(), operation)), start, now)
                 .forEach(feed -> feeds.put(feed.shard(), feed));
+    }
+
+    /** Fails before the stream returns events among which those of a removed shard are missing. */
+    private void checkNoShardWasRemoved(ShardFeed catalog) {
+        Set<ShardId> addedLater = new HashSet<>();
+        for (RawDocument event : catalog.buffered()) {
+            switch (PlacementEvent.parse(event, routing.collection()).orElse(null)) {
+                case PlacementEvent.ShardAdded added -> addedLater.add(added.shard());
+                case PlacementEvent.ShardRemoved(ShardId shard) -> {
+                    if (!addedLater.contains(shard)
+                            && ResumeToken.ofEvent(event).compareTo(start) > 0) {
+                        throw ResumableErrors.historyLost(shard);
+                    }
+                }
+                case null, default -> {}
+            }
+        }
     }
 
     /** Returns the catalog's events through a time, or empty if its first batch ends earlier. */

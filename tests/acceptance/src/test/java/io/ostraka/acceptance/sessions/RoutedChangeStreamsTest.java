@@ -313,11 +313,7 @@ class RoutedChangeStreamsTest {
                 things.updateOne(eq("k", -10), inc("end", 1));
                 assertThat(inOrder(cursor)).containsExactly("n2", "n3");
                 // A stream that begins before the shard was removed cannot know what was there.
-                assertThatThrownBy(() -> {
-                            try (var again = things.watch().startAfter(before).cursor()) {
-                                inOrder(again);
-                            }
-                        })
+                assertThatThrownBy(() -> take(things.watch().startAfter(before), 1))
                         .isInstanceOfSatisfying(
                                 MongoException.class,
                                 e -> assertThat(e.getCode()).isEqualTo(286));
