@@ -29,6 +29,7 @@ import io.ostraka.query.filter.FilterParser;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Random;
 import java.util.function.Predicate;
@@ -106,7 +107,7 @@ class SharedOplogReaderTest {
             filtered.add(new Watch(filter(random, 2), ""));
         }
         for (int id = 0; id < 100; id++) {
-            member.insert(USERS, "{_id: %d, t: %s}".formatted(id, pick(VALUES, random)));
+            member.insert(USERS, String.format(Locale.ROOT, "{_id: %d, t: %s}", id, pick(VALUES, random)));
             for (int i = 0; i < 10; i++) {
                 pick(filtered, random).fetch(1 + random.nextInt(3));
             }
@@ -123,11 +124,12 @@ class SharedOplogReaderTest {
 
     private String filter(Random random, int depth) {
         if (depth > 0 && random.nextBoolean()) {
-            return "{%s: [%s, %s]}"
-                    .formatted(
-                            pick(List.of("$and", "$or", "$or", "$nor"), random),
-                            filter(random, depth - 1),
-                            filter(random, depth - 1));
+            return String.format(
+                    Locale.ROOT,
+                    "{%s: [%s, %s]}",
+                    pick(List.of("$and", "$or", "$or", "$nor"), random),
+                    filter(random, depth - 1),
+                    filter(random, depth - 1));
         }
         String path = pick(PATHS, random);
         String value = switch (path) {
@@ -136,7 +138,7 @@ class SharedOplogReaderTest {
             default -> pick(VALUES, random);
         };
         String form = pick(List.of("%s", "%s", "{$eq: %s}", "{$in: [2, %s]}", "{$ne: %s}", "{$gte: %s}"), random);
-        return "{'%s': %s}".formatted(path, form.formatted(value));
+        return String.format(Locale.ROOT, "{'%s': %s}", path, String.format(Locale.ROOT, form, value));
     }
 
     private static <T> T pick(List<T> values, Random random) {
@@ -189,8 +191,11 @@ class SharedOplogReaderTest {
 
     private Watch ofRouter(int tenant) {
         return new Watch(
-                "{'fullDocument.t': %d}".formatted(tenant),
-                "_shard: 's', _watcher: {router: {$numberLong: '7'}, feed: {$numberLong: '%d'}}".formatted(tenant));
+                String.format(Locale.ROOT, "{'fullDocument.t': %d}", tenant),
+                String.format(
+                        Locale.ROOT,
+                        "_shard: 's', _watcher: {router: {$numberLong: '7'}, feed: {$numberLong: '%d'}}",
+                        tenant));
     }
 
     private StreamPoll.Reply poll(long mailbox, long acknowledged) {
