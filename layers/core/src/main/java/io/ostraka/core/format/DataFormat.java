@@ -82,7 +82,11 @@ public enum DataFormat {
     /** A shard key can lead through a field of a DBRef. Earlier releases cannot load such a key. */
     REFERENCE_SHARD_KEYS(9),
     /** A router polls all its change streams on a member at once, and asks the config servers which shards each needs. */
-    ROUTED_CHANGE_STREAMS(9);
+    ROUTED_CHANGE_STREAMS(9),
+    /** The config servers send a routing table in pages, a past one as a difference, or only a shard's version. */
+    PAGED_ROUTING(9),
+    /** The chunks of a dropped or resharded collection can be deleted after the commit. */
+    DEFERRED_CHUNK_DELETION(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -7,4 +7,9 @@ package io.ostraka.core.placement;
  * @param owner the shard whose documents count
  * @param version major and minor of the chunk's last change, as {@link PlacementVersion#asLong}; the generation is the collection's
  */
-public record Chunk(KeyRange range, ShardId owner, long version) {}
+public record Chunk(KeyRange range, ShardId owner, long version) {
+    /** Returns the part of this chunk in a range that it overlaps. */
+    public Chunk within(KeyRange other) {
+        return other.covers(range) ? this : new Chunk(range.intersection(other), owner, version);
+    }
+}

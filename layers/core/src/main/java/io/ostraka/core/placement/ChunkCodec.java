@@ -23,8 +23,6 @@ import java.util.Map;
  * <tr><td>number</td><td>the owner's place among the names</td></tr>
  * <tr><td>long</td><td>the version, {@link PlacementVersion#asLong}</td></tr>
  * </table>
- *
- * <p>A million chunks must fit in one message.
  */
 public final class ChunkCodec {
     private static final byte FORMAT = 1;

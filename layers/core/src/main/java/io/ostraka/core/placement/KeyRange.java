@@ -27,6 +27,13 @@ public record KeyRange(byte[] min, byte[] max) implements Comparable<KeyRange> {
         return Arrays.compareUnsigned(min, other.min) <= 0 && Arrays.compareUnsigned(other.max, max) <= 0;
     }
 
+    /** Returns the keys that are also in a range that overlaps this one. */
+    public KeyRange intersection(KeyRange other) {
+        return new KeyRange(
+                Arrays.compareUnsigned(min, other.min) >= 0 ? min : other.min,
+                Arrays.compareUnsigned(max, other.max) <= 0 ? max : other.max);
+    }
+
     /** By lower end. */
     @Override
     public int compareTo(KeyRange other) {

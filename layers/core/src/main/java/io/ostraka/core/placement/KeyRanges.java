@@ -93,9 +93,7 @@ public final class KeyRanges {
             KeyRange a = ranges.get(mine);
             KeyRange b = other.ranges.get(theirs);
             if (a.overlaps(b)) {
-                both.add(new KeyRange(
-                        Arrays.compareUnsigned(a.min(), b.min()) >= 0 ? a.min() : b.min(),
-                        Arrays.compareUnsigned(a.max(), b.max()) <= 0 ? a.max() : b.max()));
+                both.add(a.intersection(b));
             }
             if (Arrays.compareUnsigned(a.max(), b.max()) <= 0) {
                 mine++;

@@ -56,6 +56,7 @@ public enum NamespaceKind {
                     "transactions" -> INTERNAL;
             case "actionlog",
                     "changelog",
+                    "chunkDeletions",
                     "chunks",
                     "collections",
                     "coordinators",

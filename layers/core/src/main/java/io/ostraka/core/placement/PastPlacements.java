@@ -2,6 +2,7 @@ package io.ostraka.core.placement;
 
 import io.ostraka.core.memory.HeapShare;
 import java.util.LinkedHashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
 import java.util.function.ToIntFunction;
@@ -28,6 +29,14 @@ public final class PastPlacements<T> {
 
     public synchronized Optional<T> find(Namespace namespace, BsonTimestamp time) {
         return Optional.ofNullable(entries.get(new Key(namespace, time)));
+    }
+
+    /** Returns the most recently used placement of a collection, at any time. */
+    public synchronized Optional<T> findAny(Namespace namespace) {
+        return entries.reversed().entrySet().stream()
+                .filter(entry -> entry.getKey().namespace().equals(namespace))
+                .map(Map.Entry::getValue)
+                .findFirst();
     }
 
     public T get(Namespace namespace, BsonTimestamp time, Supplier<T> loader) {

@@ -1,17 +1,20 @@
 package io.ostraka.core.placement;
 
 import io.ostraka.core.check.Check;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
+import java.util.SortedMap;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.stream.Stream;
 
 /**
  * Who owns which keys of one collection: immutable, and cheap to change, because a changed table shares all blocks of
@@ -20,9 +23,6 @@ import java.util.UUID;
  * <p>Only lower ends are kept: a chunk ends where the next begins, so there can be neither a gap nor an overlap.
  */
 public final class RoutingTable {
-    /** Chunks in one block after it was made; a block of twice as many is cut. */
-    static final int BLOCK = 1_000;
-
     /**
      * What holds for the whole collection.
      *
@@ -48,80 +48,22 @@ public final class RoutingTable {
         }
     }
 
-    /** Keys in order, each with its first eight bytes beside the others': most comparisons end there, in one cache line. */
-    private record Keys(byte[][] keys, long[] heads) {
-        private static final VarHandle LONGS = MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
-
-        static Keys of(byte[][] keys) {
-            long[] heads = new long[keys.length];
-            for (int i = 0; i < heads.length; i++) {
-                heads[i] = head(keys[i]);
-            }
-            return new Keys(keys, heads);
-        }
-
-        /** The first eight bytes as a number that sorts as they do once {@link Long#MIN_VALUE} is taken off; zeros follow a short key. */
-        static long head(byte[] key) {
-            if (key.length >= Long.BYTES) {
-                return (long) LONGS.get(key, 0) ^ Long.MIN_VALUE;
-            }
-            long head = 0;
-            for (int i = 0; i < Long.BYTES; i++) {
-                head = head << 8 | (i < key.length ? key[i] & 0xFF : 0);
-            }
-            return head ^ Long.MIN_VALUE;
-        }
-
-        /** The last one that is at or below a key; the first one where none is. */
-        int floor(byte[] key) {
-            long head = head(key);
-            int low = 0;
-            int high = keys.length - 1;
-            while (low <= high) {
-                int middle = (low + high) >>> 1;
-                boolean atOrBelow =
-                        heads[middle] == head ? Arrays.compareUnsigned(keys[middle], key) <= 0 : heads[middle] < head;
-                if (atOrBelow) {
-                    low = middle + 1;
-                } else {
-                    high = middle - 1;
-                }
-            }
-            return Math.max(0, high);
-        }
-    }
-
-    /** @param highest the highest version in it, for who asks what has changed since one */
-    private record Block(Keys mins, ShardId[] owners, long[] versions, long highest) {
-        static Block of(byte[][] mins, ShardId[] owners, long[] versions) {
-            return new Block(
-                    Keys.of(mins),
-                    owners,
-                    versions,
-                    Arrays.stream(versions).max().orElse(0));
-        }
-
-        int size() {
-            return owners.length;
-        }
-    }
-
     private final Head head;
-    private final Block[] blocks;
-    /** Where each block begins. */
-    private final Keys begins;
+    private final List<ChunkBlock> blocks;
+    /** The lower bound of each block. */
+    private final SortedKeys begins;
 
     private final Map<ShardId, Long> versions;
     private final Map<ShardId, Integer> counts;
 
-    private RoutingTable(Head head, Block[] blocks, Map<ShardId, Long> versions, Map<ShardId, Integer> counts) {
+    private RoutingTable(
+            Head head, List<ChunkBlock> blocks, Map<ShardId, Long> versions, Map<ShardId, Integer> counts) {
         this.head = head;
         this.blocks = blocks;
         this.versions = Map.copyOf(versions);
         this.counts = Map.copyOf(counts);
-        Check.that(blocks.length > 0 && blocks[0].size() > 0, "a sharded collection has a chunk");
-        begins = Keys.of(Arrays.stream(blocks).map(block -> block.mins.keys[0]).toArray(byte[][]::new));
-        Check.that(Arrays.equals(begins.keys[0], head.key.lowest()), "the first chunk starts at the smallest key");
+        begins = new SortedKeys(blocks.stream().map(block -> block.bound(0)).toArray(byte[][]::new));
+        Check.that(Arrays.equals(begins.get(0), head.key.lowest()), "the first chunk starts at the smallest key");
     }
 
     /**
@@ -148,44 +90,12 @@ public final class RoutingTable {
             versions.merge(chunk.owner(), chunk.version(), Math::max);
             counts.merge(chunk.owner(), 1, Integer::sum);
         }
-        Parts parts = new Parts(sorted.size());
-        sorted.forEach(chunk -> parts.add(chunk.range().min(), chunk.owner(), chunk.version()));
-        return new RoutingTable(head, parts.blocks().toArray(Block[]::new), versions, counts);
+        return new RoutingTable(head, ChunkBlock.of(sorted), versions, counts);
     }
 
-    /** Chunks in order, on their way into blocks. */
-    private static final class Parts {
-        private final List<byte[]> mins;
-        private final List<ShardId> owners;
-        private final List<Long> versions;
-
-        Parts(int size) {
-            mins = new ArrayList<>(size);
-            owners = new ArrayList<>(size);
-            versions = new ArrayList<>(size);
-        }
-
-        void add(byte[] min, ShardId owner, long version) {
-            mins.add(min);
-            owners.add(owner);
-            versions.add(version);
-        }
-
-        /** One block, or several where there are too many for one. */
-        List<Block> blocks() {
-            int each = mins.size() > 2 * BLOCK ? BLOCK : mins.size();
-            List<Block> blocks = new ArrayList<>();
-            for (int from = 0; from < mins.size(); from += each) {
-                int to = Math.min(mins.size(), from + each);
-                blocks.add(Block.of(
-                        mins.subList(from, to).toArray(byte[][]::new),
-                        owners.subList(from, to).toArray(ShardId[]::new),
-                        versions.subList(from, to).stream()
-                                .mapToLong(Long::longValue)
-                                .toArray()));
-            }
-            return blocks;
-        }
+    /** Returns the same chunks under another name or generation. The shard key must be the same. */
+    public RoutingTable with(Head other) {
+        return new RoutingTable(other, blocks, versions, counts);
     }
 
     public Head head() {
@@ -237,57 +147,76 @@ public final class RoutingTable {
         return PlacementVersion.of(head.generation, highest);
     }
 
-    /** Who owns a key. */
+    /** Returns the shard that owns a key. */
     public ShardId ownerOf(byte[] key) {
-        Block block = blocks[begins.floor(key)];
-        return block.owners[block.mins.floor(key)];
+        ChunkBlock block = blocks.get(begins.floor(key));
+        return block.owner(block.positionOf(key));
     }
 
-    /** The chunk that holds a key. */
+    /** Returns the chunk that holds a key. */
     public Chunk chunkOf(byte[] key) {
-        int at = begins.floor(key);
-        return chunk(at, blocks[at].mins.floor(key));
+        ChunkBlock block = blocks.get(begins.floor(key));
+        return block.chunk(block.positionOf(key));
     }
 
-    private Chunk chunk(int block, int index) {
-        Block b = blocks[block];
-        return new Chunk(new KeyRange(b.mins.keys[index], end(block, index)), b.owners[index], b.versions[index]);
-    }
-
-    private byte[] end(int block, int index) {
-        if (index + 1 < blocks[block].size()) {
-            return blocks[block].mins.keys[index + 1];
+    /** Returns the chunk that holds the keys just below a bound, or the first chunk for the lowest bound. */
+    public Chunk chunkBelow(byte[] bound) {
+        int at = begins.floor(bound);
+        int position = blocks.get(at).positionOf(bound);
+        if (!Arrays.equals(blocks.get(at).bound(position), bound) || (at == 0 && position == 0)) {
+            return blocks.get(at).chunk(position);
         }
-        return block + 1 < blocks.length ? begins.keys[block + 1] : head.key.highest();
+        return position > 0
+                ? blocks.get(at).chunk(position - 1)
+                : blocks.get(at - 1).chunk(blocks.get(at - 1).size() - 1);
     }
 
-    /** All chunks in order of keys. */
+    /** Returns all chunks in key order. */
     public List<Chunk> chunks() {
         return changedSince(-1);
     }
 
-    /** The chunks whose last change is later than a version of this generation, in order of keys. */
+    /** Returns the chunks above a version of this generation, in key order. */
     public List<Chunk> changedSince(long version) {
-        List<Chunk> changed = new ArrayList<>(version < 0 ? size() : 16);
-        for (int block = 0; block < blocks.length; block++) {
-            for (int i = 0; blocks[block].highest > version && i < blocks[block].size(); i++) {
-                if (blocks[block].versions[i] > version) {
-                    changed.add(chunk(block, i));
-                }
-            }
-        }
-        return changed;
+        return changedSince(version, head.key.lowest()).toList();
     }
 
-    /** The ranges one shard owns, joined. */
+    /** Returns the chunks above a version that end after a key, in key order. The stream is lazy. */
+    public Stream<Chunk> changedSince(long version, byte[] from) {
+        return blocks.subList(begins.floor(from), blocks.size()).stream()
+                .flatMap(block -> block.changedSince(version, from));
+    }
+
+    /** Returns the chunks that overlap a range, in key order. The stream is lazy. */
+    public Stream<Chunk> chunksIn(KeyRange range) {
+        return changedSince(-1, range.min())
+                .takeWhile(chunk -> Arrays.compareUnsigned(chunk.range().min(), range.max()) < 0);
+    }
+
+    /** Returns a shard's chunks in key order, without visiting those of other shards. The stream is lazy. */
+    public Stream<Chunk> ownedBy(ShardId shard) {
+        return blocks.stream().flatMap(block -> block.ownedBy(shard));
+    }
+
+    /** Returns the ranges that a shard owns. */
     public KeyRanges rangesOf(ShardId shard) {
         List<KeyRange> ranges = new ArrayList<>();
-        for (Chunk chunk : chunks()) {
-            if (chunk.owner().equals(shard)) {
-                ranges.add(chunk.range());
-            }
-        }
+        blocks.forEach(block -> block.addRanges(shard, ranges));
         return KeyRanges.of(ranges);
+    }
+
+    /** Divides ranges among their owners. It visits only the chunks that they overlap. */
+    public SortedMap<ShardId, KeyRanges> divide(KeyRanges ranges) {
+        Map<ShardId, List<KeyRange>> overlapping = new HashMap<>();
+        for (KeyRange range : ranges.asList()) {
+            chunksIn(range)
+                    .forEach(chunk -> overlapping
+                            .computeIfAbsent(chunk.owner(), _ -> new ArrayList<>())
+                            .add(chunk.range().intersection(range)));
+        }
+        SortedMap<ShardId, KeyRanges> divided = new TreeMap<>();
+        overlapping.forEach((shard, owned) -> divided.put(shard, KeyRanges.of(owned)));
+        return divided;
     }
 
     /**
@@ -299,83 +228,114 @@ public final class RoutingTable {
      */
     public Set<ShardId> ownersIn(byte[] from, byte[] to, boolean toIncluded) {
         Set<ShardId> owners = new TreeSet<>();
-        int block = begins.floor(from);
-        int index = blocks[block].mins.floor(from);
-        while (block < blocks.length) {
-            for (; index < blocks[block].size(); index++) {
-                int order = Arrays.compareUnsigned(blocks[block].mins.keys[index], to);
-                boolean first = owners.isEmpty();
-                if (!first && (order > 0 || order == 0 && !toIncluded)) {
-                    return owners;
-                }
-                owners.add(blocks[block].owners[index]);
-                if (owners.size() == counts.size()) {
-                    return owners;
+        for (int at = begins.floor(from); at < blocks.size(); at++) {
+            ChunkBlock block = blocks.get(at);
+            if (!owners.isEmpty() && Arrays.compareUnsigned(block.bound(block.size()), to) <= 0) {
+                owners.addAll(block.shares().keySet());
+            } else {
+                for (int i = block.positionOf(from); i < block.size() && owners.size() < counts.size(); i++) {
+                    int order = Arrays.compareUnsigned(block.bound(i), to);
+                    if (!owners.isEmpty() && (order > 0 || (order == 0 && !toIncluded))) {
+                        return owners;
+                    }
+                    owners.add(block.owner(i));
                 }
             }
-            block++;
-            index = 0;
+            if (owners.size() == counts.size()) {
+                break;
+            }
         }
         return owners;
     }
 
     /**
-     * This table after some chunks changed. What a changed chunk covers is taken from the chunks that had it.
+     * Returns this table with chunks that replace whatever it has in their ranges. They may be older than those, which gives
+     * the table of a past time. Each affected block is rebuilt once.
      *
-     * @param changed chunks of the same generation, in any order
+     * @param changed chunks of the same generation that do not overlap, in any order
      */
     public RoutingTable with(List<Chunk> changed) {
-        RoutingTable table = this;
-        List<Chunk> byVersion = new ArrayList<>(changed);
-        byVersion.sort((a, b) -> Long.compare(a.version(), b.version()));
-        for (Chunk chunk : byVersion) {
-            table = table.with(chunk);
+        if (changed.isEmpty()) {
+            return this;
         }
-        return table;
+        List<Chunk> sorted =
+                changed.stream().sorted(Comparator.comparing(Chunk::range)).toList();
+        List<ChunkBlock> now = new ArrayList<>(blocks.size() + 1);
+        List<ChunkBlock> removed = new ArrayList<>();
+        List<ChunkBlock> added = new ArrayList<>();
+        int copied = 0;
+        for (int from = 0; from < sorted.size(); ) {
+            int first = begins.floor(sorted.get(from).range().min());
+            int last = first;
+            int to = from;
+            while (to < sorted.size() && begins.floor(sorted.get(to).range().min()) <= last) {
+                last = begins.floor(sorted.get(to++).range().max());
+            }
+            List<ChunkBlock> old = blocks.subList(first, last + 1);
+            List<ChunkBlock> rebuilt = ChunkBlock.of(overlay(old, sorted.subList(from, to)));
+            now.addAll(blocks.subList(copied, first));
+            now.addAll(rebuilt);
+            removed.addAll(old);
+            added.addAll(rebuilt);
+            copied = last + 1;
+            from = to;
+        }
+        now.addAll(blocks.subList(copied, blocks.size()));
+        return withBlocks(now, removed, added);
     }
 
-    private RoutingTable with(Chunk changed) {
-        byte[] min = changed.range().min();
-        byte[] max = changed.range().max();
-        int first = begins.floor(min);
-        int last = begins.floor(max);
-        Parts parts = new Parts(blocks[first].size() + 2);
+    /** Returns the chunks of consecutive blocks after sorted changes within them. */
+    private List<Chunk> overlay(List<ChunkBlock> old, List<Chunk> changes) {
+        List<Chunk> chunks = new ArrayList<>();
+        byte[] reached = old.getFirst().bound(0);
+        for (Chunk change : changes) {
+            keep(reached, change.range().min(), chunks);
+            chunks.add(change);
+            reached = change.range().max();
+        }
+        keep(reached, old.getLast().bound(old.getLast().size()), chunks);
+        return chunks;
+    }
+
+    /** Appends the parts of this table's chunks between two keys. */
+    private void keep(byte[] from, byte[] to, List<Chunk> chunks) {
+        int order = Arrays.compareUnsigned(from, to);
+        Check.that(order <= 0, "changed chunks do not overlap");
+        if (order < 0) {
+            KeyRange kept = new KeyRange(from, to);
+            chunksIn(kept).forEach(chunk -> chunks.add(chunk.within(kept)));
+        }
+    }
+
+    private RoutingTable withBlocks(List<ChunkBlock> now, List<ChunkBlock> removed, List<ChunkBlock> added) {
         Map<ShardId, Integer> nowCounts = new HashMap<>(counts);
-        boolean added = false;
-        for (int block = first; block <= last; block++) {
-            Block old = blocks[block];
-            for (int i = 0; i < old.size(); i++) {
-                byte[] from = old.mins.keys[i];
-                if (Arrays.compareUnsigned(from, min) < 0) {
-                    parts.add(from, old.owners[i], old.versions[i]);
-                    if (Arrays.compareUnsigned(end(block, i), min) <= 0) {
-                        continue;
-                    }
-                } else if (Arrays.compareUnsigned(from, max) >= 0) {
-                    parts.add(from, old.owners[i], old.versions[i]);
-                    continue;
-                } else {
-                    nowCounts.merge(old.owners[i], -1, Integer::sum);
-                }
-                if (!added) {
-                    parts.add(min, changed.owner(), changed.version());
-                    nowCounts.merge(changed.owner(), 1, Integer::sum);
-                    added = true;
-                }
-                if (Arrays.compareUnsigned(max, end(block, i)) < 0) {
-                    parts.add(max, old.owners[i], old.versions[i]);
-                    nowCounts.merge(old.owners[i], 1, Integer::sum);
-                }
+        Map<ShardId, Long> nowVersions = new HashMap<>(versions);
+        Set<ShardId> lowered = new HashSet<>();
+        removed.forEach(block -> block.shares().forEach((shard, share) -> {
+            nowCounts.merge(shard, -share.positions().length, Integer::sum);
+            if (share.highest() == versions.get(shard)) {
+                lowered.add(shard);
             }
+        }));
+        added.forEach(block -> block.shares().forEach((shard, share) -> {
+            nowCounts.merge(shard, share.positions().length, Integer::sum);
+            if (share.highest() >= nowVersions.getOrDefault(shard, 0L)) {
+                nowVersions.put(shard, share.highest());
+                lowered.remove(shard);
+            }
+        }));
+        for (ShardId shard : lowered) {
+            nowVersions.put(
+                    shard,
+                    now.stream()
+                            .map(block -> block.shares().get(shard))
+                            .filter(Objects::nonNull)
+                            .mapToLong(ChunkBlock.Share::highest)
+                            .max()
+                            .orElse(0));
         }
         nowCounts.values().removeIf(count -> count == 0);
-        Map<ShardId, Long> nowVersions = new HashMap<>(versions);
-        nowVersions.merge(changed.owner(), changed.version(), Math::max);
         nowVersions.keySet().retainAll(nowCounts.keySet());
-
-        List<Block> now = new ArrayList<>(Arrays.asList(blocks).subList(0, first));
-        now.addAll(parts.blocks());
-        now.addAll(Arrays.asList(blocks).subList(last + 1, blocks.length));
-        return new RoutingTable(head, now.toArray(Block[]::new), nowVersions, nowCounts);
+        return new RoutingTable(head, now, nowVersions, nowCounts);
     }
 }

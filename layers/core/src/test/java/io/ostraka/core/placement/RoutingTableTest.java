@@ -8,8 +8,11 @@ import io.ostraka.core.error.CommandException;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.UUID;
+import java.util.function.IntFunction;
+import java.util.stream.Collectors;
 import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -17,6 +20,7 @@ import org.bson.types.ObjectId;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class RoutingTableTest {
     private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{k: 1}"));
@@ -112,6 +116,47 @@ class RoutingTableTest {
         for (ShardId shard : table.shards()) {
             assertThat(table.rangesOf(shard).asList())
                     .isEqualTo(whole.rangesOf(shard).asList());
+        }
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(ints = {1, 2, 3})
+    void queriesAcrossBlocksAgreeWithAListOfChunks(int seed) {
+        Random random = new Random(seed);
+        int size = 4_500;
+        IntFunction<byte[]> edge = i -> i == 0 ? KEY.lowest() : i == size ? KEY.highest() : bound(i);
+        List<Chunk> all = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            all.add(chunk(edge.apply(i), edge.apply(i + 1), "s" + (i / 900 + random.nextInt(2)), 1, i));
+        }
+        RoutingTable table = RoutingTable.of(HEAD, all);
+        for (int round = 0; round < 40; round++) {
+            int from = random.nextBoolean() ? 1_000 * random.nextInt(4) : random.nextInt(size - 1);
+            int to = Math.min(size, from + (random.nextBoolean() ? 2_000 : 1 + random.nextInt(1_500)));
+            KeyRange range = new KeyRange(edge.apply(from), edge.apply(to));
+            List<Chunk> inside = all.subList(from, to);
+            Map<ShardId, KeyRanges> divided = inside.stream()
+                    .collect(Collectors.groupingBy(
+                            Chunk::owner,
+                            Collectors.mapping(
+                                    Chunk::range, Collectors.collectingAndThen(Collectors.toList(), KeyRanges::of))));
+
+            assertThat(table.chunksIn(range).toList()).isEqualTo(inside);
+            assertThat(table.chunkBelow(range.max())).isEqualTo(inside.getLast());
+            assertThat(table.ownersIn(range.min(), range.max(), false)).isEqualTo(divided.keySet());
+            assertThat(table.divide(KeyRanges.of(List.of(range)))).isEqualTo(divided);
+            RoutingTable merged = table.with(List.of(chunk(range.min(), range.max(), "other", 2, 0)));
+            assertThat(merged.size()).isEqualTo(size - inside.size() + 1);
+            RoutingTable restored = merged.with(inside);
+            assertThat(restored.chunks()).isEqualTo(all);
+            assertThat(restored.highest()).isEqualTo(table.highest());
+        }
+        for (ShardId shard : table.shards()) {
+            List<Chunk> owned =
+                    all.stream().filter(chunk -> chunk.owner().equals(shard)).toList();
+            assertThat(table.ownedBy(shard).toList()).isEqualTo(owned);
+            assertThat(table.rangesOf(shard))
+                    .isEqualTo(KeyRanges.of(owned.stream().map(Chunk::range).toList()));
         }
     }
 

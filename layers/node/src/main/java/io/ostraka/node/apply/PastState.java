@@ -72,6 +72,15 @@ public record PastState(StoreSnapshot store, AppliedState state) {
                 .orElse(true);
     }
 
+    /** Lists a collection's records that have been updated or deleted since a time, unless its history has expired. */
+    public static Optional<List<RecordId>> changedRecords(StoreSnapshot snapshot, long time, int collection) {
+        RecordStore records = new RecordStore(collection);
+        return History.since(snapshot, time)
+                .map(undo -> undo.changedKeys(Family.RECORDS, records.start(), records.end()).stream()
+                        .map(RecordStore::recordId)
+                        .toList());
+    }
+
     /** Returns the earliest time that a snapshot at {@code now} can be read at. */
     public static long earliestTime(StoreSnapshot snapshot, long now) {
         return History.start(snapshot, now);

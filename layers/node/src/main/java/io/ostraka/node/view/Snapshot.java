@@ -88,6 +88,13 @@ public final class Snapshot implements AutoCloseable {
         return Long.compareUnsigned(time, time()) < 0 && PastState.hasChanged(store, time, collection.ident(), id);
     }
 
+    /** Lists the records that have been updated or deleted since a time, unless its history has expired. */
+    public Optional<List<RecordId>> changedSince(long time, ReadableCollection collection) {
+        return Long.compareUnsigned(time, time()) >= 0
+                ? Optional.of(List.of())
+                : PastState.changedRecords(store, time, collection.ident());
+    }
+
     /** The transactions that are prepared and undecided in this snapshot. */
     public List<PreparedTransaction> prepared() {
         return state.prepared();

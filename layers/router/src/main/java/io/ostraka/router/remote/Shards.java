@@ -2,6 +2,7 @@ package io.ostraka.router.remote;
 
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
+import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.format.DataFormat;
@@ -97,6 +98,21 @@ public final class Shards {
         return dataFormat;
     }
 
+    /** Returns a routing request that the config servers understand. */
+    public BsonDocument encode(GetRoutingRequest request, Operation operation) {
+        if (loadedAt == 0 && known.isEmpty()) {
+            refreshFromAnyMember(operation);
+        }
+        return request.inFormat(dataFormat).toBson();
+    }
+
+    /** Whether a reply shows that the shards or the data format have changed since they were loaded. */
+    private boolean isOutdatedBy(BsonDocument reply) {
+        return (reply.get(GetShardsRequest.TOPOLOGY_TIME) instanceof BsonTimestamp time && !time.equals(topologyTime))
+                || (reply.get(GetShardsRequest.DATA_FORMAT) instanceof BsonInt32 format
+                        && format.getValue() > dataFormat);
+    }
+
     /** The cluster's chunk size as the config servers said when they were last asked for the shards; 0 before. */
     public long chunkBytes() {
         return chunkBytes;
@@ -108,7 +124,7 @@ public final class Shards {
      */
     public BsonDocument requestPlacement(BsonDocument request, Operation operation) {
         BsonDocument reply = config.ask(request, operation);
-        if (reply.get(GetShardsRequest.TOPOLOGY_TIME) instanceof BsonTimestamp time && !time.equals(topologyTime)) {
+        if (isOutdatedBy(reply)) {
             refresh(operation);
         }
         return reply;
@@ -118,7 +134,7 @@ public final class Shards {
     public BsonDocument requestCacheable(BsonDocument request, long newerThan, Operation operation) {
         BsonDocument reply =
                 config.askAnyMember(request, newerThan + 1, found -> found.find("database") != null, operation);
-        if (reply.get(GetShardsRequest.TOPOLOGY_TIME) instanceof BsonTimestamp time && !time.equals(topologyTime)) {
+        if (isOutdatedBy(reply)) {
             refreshFromAnyMember(operation);
         }
         return reply;

@@ -1,6 +1,7 @@
 package io.ostraka.router.routing;
 
 import io.ostraka.command.admin.RefreshCounters;
+import io.ostraka.command.request.cluster.RoutingLoader;
 import io.ostraka.command.request.cluster.RoutingReply;
 import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
@@ -11,22 +12,17 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
-import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
-import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PastPlacements;
-import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.timeseries.TimeSeries;
 import io.ostraka.router.remote.Shards;
-import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.function.UnaryOperator;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 
@@ -45,7 +41,7 @@ public final class RoutingCache {
     private final Map<Namespace, Entry> entries = new ConcurrentHashMap<>();
     private final SharedCall<Entry, Refresh> refreshes = new SharedCall<>();
     private final RefreshCounters counters;
-    private final Map<List<PlacementVersion>, Boolean> aligned = new ConcurrentHashMap<>();
+    private final Alignments alignments = new Alignments();
     private final PastPlacements<Routing> past = new PastPlacements<>(
             routing -> routing.table().map(RoutingTable::size).orElse(0));
 
@@ -136,24 +132,34 @@ public final class RoutingCache {
     private Refresh load(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {
         Routing now = entry.routing;
         boolean isNewer = now != null && (old.isEmpty() || !sameObject(old.get(), now));
-        return isNewer
-                ? new Refresh(now, false)
-                : new Refresh(
-                        fetch(
-                                entry,
-                                namespace,
-                                old,
-                                request -> shards.requestCacheable(request, entry.loadedAt, operation)),
-                        false);
+        if (isNewer) {
+            return new Refresh(now, false);
+        }
+        long[] newerThan = {entry.loadedAt};
+        Routing fetched = fetch(entry, namespace, old, request -> {
+            BsonDocument reply = shards.requestCacheable(shards.encode(request, operation), newerThan[0], operation);
+            // The next page can come from another secondary, which must not be behind this one.
+            newerThan[0] = Math.max(newerThan[0], operationTime(reply) - 1);
+            return reply;
+        });
+        return new Refresh(fetched, false);
     }
 
-    private Routing fetch(Entry entry, Namespace namespace, Optional<Routing> old, UnaryOperator<BsonDocument> send) {
+    private static long operationTime(BsonDocument reply) {
+        return reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
+    }
+
+    private Function<GetRoutingRequest, BsonDocument> toPrimary(Operation operation) {
+        return request -> shards.requestPlacement(shards.encode(request, operation), operation);
+    }
+
+    private Routing fetch(
+            Entry entry, Namespace namespace, Optional<Routing> old, Function<GetRoutingRequest, BsonDocument> send) {
         Optional<RoutingTable> table = old.flatMap(Routing::table);
-        BsonDocument request = new GetRoutingRequest(namespace, table.map(RoutingTable::highest)).toBson();
-        BsonDocument reply = counters.measure(table.isPresent(), () -> send.apply(request));
-        entry.loadedAt =
-                reply.getTimestamp("operationTime", new BsonTimestamp(-1L)).getValue();
-        Routing fresh = parse(namespace, table, reply);
+        RoutingLoader.Loaded loaded =
+                counters.measure(table.isPresent(), () -> RoutingLoader.load(namespace, table, Optional.empty(), send));
+        entry.loadedAt = operationTime(loaded.reply());
+        Routing fresh = routing(namespace, loaded);
         // What is nowhere is not remembered: the next who asks may have made it.
         entry.routing = fresh.isNowhere() ? null : fresh;
         return fresh;
@@ -166,15 +172,12 @@ public final class RoutingCache {
 
     /** Returns the routing of a past time. */
     public Routing at(Namespace namespace, BsonTimestamp time, Operation operation) {
-        return past.get(
-                namespace,
-                time,
-                () -> parse(
-                        namespace,
-                        Optional.empty(),
-                        shards.requestPlacement(
-                                new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(),
-                                operation)));
+        return past.get(namespace, time, () -> {
+            Optional<RoutingTable> known = Optional.ofNullable(entry(namespace).routing)
+                    .or(() -> past.findAny(namespace))
+                    .flatMap(Routing::table);
+            return routing(namespace, RoutingLoader.load(namespace, known, Optional.of(time), toPrimary(operation)));
+        });
     }
 
     /** Whether a read at a time should not try a current routing. No shard can tell that an untracked name was tracked then. */
@@ -184,11 +187,11 @@ public final class RoutingCache {
                         && Long.compareUnsigned(entry(current.namespace()).loadedAt, time.getValue()) > 0);
     }
 
-    private static Routing parse(Namespace namespace, Optional<RoutingTable> old, BsonDocument reply) {
-        RoutingReply parsed = RoutingReply.parse(namespace, reply, old);
+    private static Routing routing(Namespace namespace, RoutingLoader.Loaded loaded) {
+        RoutingReply parsed = loaded.routing();
         return new Routing(
                 namespace,
-                placement(reply),
+                placement(loaded.reply()),
                 parsed.table(),
                 parsed.defaultCollation().map(RawDocument::of),
                 parsed.formerUuids(),
@@ -225,12 +228,7 @@ public final class RoutingCache {
                     entry,
                     operation,
                     loading -> new Refresh(
-                            fetch(
-                                    entry,
-                                    namespace,
-                                    Optional.ofNullable(entry.routing),
-                                    request -> shards.requestPlacement(request, loading)),
-                            true));
+                            fetch(entry, namespace, Optional.ofNullable(entry.routing), toPrimary(loading)), true));
             if (refresh.fetched()) {
                 return refresh.routing();
             }
@@ -261,17 +259,6 @@ public final class RoutingCache {
 
     /** Whether each shard owns all of {@code foreign} that has one of its own first key values in {@code local}. */
     public boolean isAligned(RoutingTable local, RoutingTable foreign) {
-        if (aligned.size() > MAX_ENTRIES) {
-            aligned.clear();
-        }
-        return aligned.computeIfAbsent(List.of(local.highest(), foreign.highest()), _ -> {
-            for (Chunk chunk : local.chunks()) {
-                KeyRange range = local.key().bounds().firstValuesIn(chunk.range(), foreign.key());
-                if (!foreign.ownersIn(range.min(), range.max(), false).equals(Set.of(chunk.owner()))) {
-                    return false;
-                }
-            }
-            return true;
-        });
+        return alignments.isAligned(local, foreign);
     }
 }

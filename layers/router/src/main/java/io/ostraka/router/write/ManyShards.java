@@ -79,12 +79,7 @@ record ManyShards(
         Map<ShardId, Optional<KeyRanges>> next = new TreeMap<>();
         // A change of the global indexes starts a generation in which the ranges keep their meaning.
         if (fresh.head().uuid().equals(table.head().uuid()) && fresh.key().equals(table.key())) {
-            for (ShardId shard : fresh.shards()) {
-                KeyRanges here = missed.intersect(fresh.rangesOf(shard));
-                if (!here.isEmpty()) {
-                    next.put(shard, Optional.of(here));
-                }
-            }
+            fresh.divide(missed).forEach((shard, here) -> next.put(shard, Optional.of(here)));
             return Optional.of(new ManyShards(statement, fresh, next, former));
         }
         if (!isSameCollection(now) || former.isPresent()) {
@@ -102,15 +97,12 @@ record ManyShards(
     }
 
     private KeyRanges missed(Set<ShardId> done) {
-        KeyRanges missed = KeyRanges.NONE;
-        for (Map.Entry<ShardId, Optional<KeyRanges>> entry : ranges.entrySet()) {
-            if (!done.contains(entry.getKey())) {
-                KeyRanges owned = entry.getValue().orElseGet(() -> table.rangesOf(entry.getKey()));
-                List<KeyRange> both = new ArrayList<>(missed.asList());
-                both.addAll(owned.asList());
-                missed = KeyRanges.of(both);
+        List<KeyRange> missed = new ArrayList<>();
+        ranges.forEach((shard, held) -> {
+            if (!done.contains(shard)) {
+                missed.addAll(held.orElseGet(() -> table.rangesOf(shard)).asList());
             }
-        }
-        return missed;
+        });
+        return KeyRanges.of(missed);
     }
 }

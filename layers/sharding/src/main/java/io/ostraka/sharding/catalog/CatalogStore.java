@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -28,6 +29,16 @@ public interface CatalogStore {
 
     /** The same, not decoded: for many. */
     List<RawDocument> raw(String collection, BsonDocument filter);
+
+    /** Visits the documents that a collection has now, without holding them in memory. The visitor may commit. */
+    default void scan(String collection, Consumer<RawDocument> visitor) {
+        raw(collection, new BsonDocument()).forEach(visitor);
+    }
+
+    /** Visits the documents of a time that have been updated or deleted since. Throws SnapshotTooOld if that time has expired. */
+    default void scanReplaced(String collection, BsonTimestamp time, Consumer<RawDocument> visitor) {
+        throw ErrorCode.SNAPSHOT_TOO_OLD.because("This catalog keeps no history");
+    }
 
     /** The document of an {@code _id}. */
     Optional<BsonDocument> get(String collection, BsonValue id);

@@ -2,9 +2,11 @@ package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import java.nio.ByteBuffer;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.List;
+import java.util.Set;
+import java.util.stream.Collectors;
 
 /** Merges of all chunks that can be merged. */
 public final class ChunkMerges {
@@ -28,19 +30,25 @@ public final class ChunkMerges {
         catalog.require(namespace);
         int gone = 0;
         List<ChunkRow> run = new ArrayList<>();
-        List<ChunkRow> all = new ArrayList<>(catalog.chunks(namespace));
+        List<ChunkRow> all = catalog.chunks(namespace);
+        Set<ByteBuffer> kept = edges.stream().map(ByteBuffer::wrap).collect(Collectors.toSet());
         for (int i = 0; i <= all.size(); i++) {
             ChunkRow next = i < all.size() ? all.get(i) : null;
             boolean joins = next != null
                     && next.shard().equals(shard)
                     && !next.jumbo()
                     && (run.isEmpty()
-                            || edges.stream()
-                                    .noneMatch(edge ->
-                                            Arrays.equals(edge, next.range().min())))
+                            || !kept.contains(ByteBuffer.wrap(next.range().min())))
                     && gone + run.size() < most;
             if (joins) {
                 run.add(next);
+                if (run.size() == ChunkSplits.MAX_POINTS) {
+                    // A longer run would make one commit too large.
+                    ChunkRow merged = splits.merge(namespace, run.getFirst().min(), next.max());
+                    gone += run.size() - 1;
+                    run.clear();
+                    run.add(merged);
+                }
                 continue;
             }
             if (run.size() > 1) {

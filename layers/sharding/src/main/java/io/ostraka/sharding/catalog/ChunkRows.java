@@ -23,15 +23,22 @@ final class ChunkRows extends AbstractList<ChunkRow> {
     private static final Comparator<ChunkRow> BY_KEY = (one, other) ->
             Arrays.compareUnsigned(one.range().min(), other.range().min());
 
-    private final List<List<ChunkRow>> blocks;
+    private record Block(List<ChunkRow> rows, List<ChunkRow> jumbo) {
+        static Block of(List<ChunkRow> rows) {
+            return new Block(
+                    List.copyOf(rows), rows.stream().filter(ChunkRow::jumbo).toList());
+        }
+    }
+
+    private final List<Block> blocks;
     /** How many rows lie before each block, and in all. */
     private final int[] before;
 
-    private ChunkRows(List<List<ChunkRow>> blocks) {
+    private ChunkRows(List<Block> blocks) {
         this.blocks = blocks;
         before = new int[blocks.size() + 1];
         for (int i = 0; i < blocks.size(); i++) {
-            before[i + 1] = before[i] + blocks.get(i).size();
+            before[i + 1] = before[i] + blocks.get(i).rows.size();
         }
     }
 
@@ -42,11 +49,11 @@ final class ChunkRows extends AbstractList<ChunkRow> {
         return new ChunkRows(cut(sorted));
     }
 
-    private static List<List<ChunkRow>> cut(List<ChunkRow> sorted) {
+    private static List<Block> cut(List<ChunkRow> sorted) {
         int each = sorted.size() > 2 * BLOCK ? BLOCK : sorted.size();
-        List<List<ChunkRow>> blocks = new ArrayList<>();
+        List<Block> blocks = new ArrayList<>();
         for (int from = 0; from < sorted.size(); from += each) {
-            blocks.add(List.copyOf(sorted.subList(from, Math.min(sorted.size(), from + each))));
+            blocks.add(Block.of(sorted.subList(from, Math.min(sorted.size(), from + each))));
         }
         return blocks;
     }
@@ -55,7 +62,7 @@ final class ChunkRows extends AbstractList<ChunkRow> {
     public ChunkRow get(int index) {
         int found = Arrays.binarySearch(before, index);
         int block = found >= 0 ? found : -found - 2;
-        return blocks.get(block).get(index - before[block]);
+        return blocks.get(block).rows.get(index - before[block]);
     }
 
     @Override
@@ -66,7 +73,11 @@ final class ChunkRows extends AbstractList<ChunkRow> {
     /** Avoids the binary search that {@link #get} needs for each row. */
     @Override
     public Stream<ChunkRow> stream() {
-        return blocks.stream().flatMap(List::stream);
+        return blocks.stream().flatMap(block -> block.rows.stream());
+    }
+
+    List<ChunkRow> jumbo() {
+        return blocks.stream().flatMap(block -> block.jumbo.stream()).toList();
     }
 
     /** The place of the chunk that holds a key. */
@@ -110,7 +121,7 @@ final class ChunkRows extends AbstractList<ChunkRow> {
             int at = Collections.binarySearch(rows, row, BY_KEY);
             rows.add(at < 0 ? -at - 1 : at, row);
         }
-        List<List<ChunkRow>> now = new ArrayList<>(blocks.size() + 1);
+        List<Block> now = new ArrayList<>(blocks.size() + 1);
         for (int i = 0; i < blocks.size(); i++) {
             List<ChunkRow> rows = changed.get(i);
             if (rows == null) {
@@ -124,7 +135,7 @@ final class ChunkRows extends AbstractList<ChunkRow> {
 
     /** The block a row belongs to, to be changed. */
     private List<ChunkRow> block(Map<Integer, List<ChunkRow>> changed, ChunkRow row) {
-        return changed.computeIfAbsent(blockOf(row), at -> new ArrayList<>(blocks.get(at)));
+        return changed.computeIfAbsent(blockOf(row), at -> new ArrayList<>(blocks.get(at).rows));
     }
 
     private int blockOf(ChunkRow row) {

@@ -7,7 +7,6 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
 
 import io.ostraka.command.watch.StreamPlacement;
-import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
@@ -20,17 +19,17 @@ import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
-import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.Set;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
-import org.bson.BsonBinary;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.types.ObjectId;
 
 /**
  * Who owns what, and the only place where that changes. Shards and databases are read from the store each time;
@@ -56,7 +55,8 @@ public final class ClusterCatalog {
     /** Shared from choosing the shard of a new database until that choice is stored. */
     private final ReentrantReadWriteLock databaseCreation = new ReentrantReadWriteLock();
 
-    private final Map<Namespace, CollectionPlacement> placements = new ConcurrentHashMap<>();
+    private final PlacementCache placements;
+    private final ChunkDeletions chunkDeletions;
 
     public ClusterCatalog(CatalogStore store, Changelog changelog, Clock clock, Ids ids) {
         this.store = store;
@@ -64,11 +64,13 @@ public final class ClusterCatalog {
         this.clock = clock;
         this.ids = ids;
         this.history = new PlacementHistory(store, ids);
+        placements = new PlacementCache(store);
+        chunkDeletions = new ChunkDeletions(store);
         locks = new LockTable(clock);
         indexLocks = new GlobalIndexLocks(locks);
     }
 
-    /** Returns the catalog of a past time, for reading. */
+    /** Returns the catalog of a past time, for reading databases and collections. {@link PastTables} has its chunks. */
     public ClusterCatalog at(BsonTimestamp time) {
         return new ClusterCatalog(store.at(time), changelog, clock, ids);
     }
@@ -81,6 +83,10 @@ public final class ClusterCatalog {
     /** The locks that operations hold across their writes to the catalog. */
     public LockTable locks() {
         return locks;
+    }
+
+    public ChunkDeletions chunkDeletions() {
+        return chunkDeletions;
     }
 
     GlobalIndexLocks indexLocks() {
@@ -271,12 +277,21 @@ public final class ClusterCatalog {
         return placement(namespace).map(CollectionPlacement::table);
     }
 
+    /** Returns a collection's table with every change that the store has applied. It waits for a running commit. */
+    public Optional<RoutingTable> appliedTable(Namespace namespace) {
+        return locked(namespace, () -> {
+            Optional<RoutingTable> table = placement(namespace).map(CollectionPlacement::table);
+            var _ = store.appliedTime(); // Throws on a former primary.
+            return table;
+        });
+    }
+
     /** Returns a collection's current placement together with its time. */
     public StreamPlacement streamPlacement(Namespace namespace) {
         // The lock keeps the cached table and the store in step.
         return locked(namespace, () -> {
             Optional<PlacementVersion> version =
-                    load(namespace).map(found -> found.table().highest());
+                    placement(namespace).map(found -> found.table().highest());
             BsonTimestamp time = store.appliedTime();
             ClusterCatalog then = at(time);
             return new StreamPlacement(
@@ -294,30 +309,26 @@ public final class ClusterCatalog {
         return placement(namespace).map(CollectionPlacement::rows).orElse(List.of());
     }
 
+    /** Returns a collection's jumbo chunks in key order, without visiting the others. */
+    public List<ChunkRow> jumboChunks(Namespace namespace) {
+        return placement(namespace).map(CollectionPlacement::jumbo).orElse(List.of());
+    }
+
     /** The row of the chunk that holds a key; empty if the collection is not tracked. */
     public Optional<ChunkRow> chunk(Namespace namespace, byte[] key) {
         return placement(namespace).map(placement -> placement.at(key));
     }
 
     Optional<CollectionPlacement> placement(Namespace namespace) {
-        CollectionPlacement known = placements.get(namespace);
-        return known != null ? Optional.of(known) : locked(namespace, () -> load(namespace));
+        // An untracked name need not wait until all chunks are loaded.
+        return placements
+                .find(namespace)
+                .or(() -> locked(namespace, () -> collection(namespace).flatMap(_ -> load(namespace))));
     }
 
-    /** The same under the collection's lock. */
+    /** Returns a placement to a caller that holds the collection's lock, and may go on to change or create it. */
     Optional<CollectionPlacement> load(Namespace namespace) {
-        CollectionPlacement known = placements.get(namespace);
-        if (known != null) {
-            return Optional.of(known);
-        }
-        return collection(namespace).map(row -> {
-            List<ChunkRow> chunks = store.raw(CHUNKS, new BsonDocument("uuid", new BsonBinary(row.uuid()))).stream()
-                    .map(chunk -> ChunkRow.of(chunk, row.key()))
-                    .toList();
-            CollectionPlacement placement = CollectionPlacement.of(row, chunks);
-            placements.put(namespace, placement);
-            return placement;
-        });
+        return placements.load(namespace);
     }
 
     /** @throws io.ostraka.core.error.CommandException 118 NamespaceNotSharded */
@@ -332,8 +343,9 @@ public final class ClusterCatalog {
     CollectionPlacement replace(
             CollectionPlacement old, List<ChunkRow> gone, List<ChunkRow> come, List<CatalogStore.Change> also) {
         List<CatalogStore.Change> changes = new ArrayList<>();
+        Set<ObjectId> kept = come.stream().map(ChunkRow::id).collect(Collectors.toSet());
         for (ChunkRow chunk : gone) {
-            if (come.stream().noneMatch(other -> other.id().equals(chunk.id()))) {
+            if (!kept.contains(chunk.id())) {
                 changes.add(new CatalogStore.Change.Delete(CHUNKS, new BsonObjectId(chunk.id())));
             }
         }
@@ -347,28 +359,15 @@ public final class ClusterCatalog {
                     old.row().namespace(), old.row().uuid(), now.table().shards()));
         }
         store.commit(changes);
-        placements.put(old.row().namespace(), now);
-        return now;
-    }
-
-    /**
-     * The chunks that changed after a version.
-     *
-     * @param known what the caller has; of another generation, or empty, and it gets all chunks
-     */
-    public List<Chunk> changedSince(RoutingTable table, Optional<PlacementVersion> known) {
-        if (known.isEmpty() || !known.get().generation().equals(table.generation())) {
-            return table.chunks();
-        }
-        return table.changedSince(known.get().asLong());
+        return placements.put(now);
     }
 
     /** Keeps what was stored for a collection. Only under its lock. */
     void remember(CollectionPlacement placement) {
-        placements.put(placement.row().namespace(), placement);
+        var _ = placements.put(placement);
     }
 
-    /** Forgets a collection: it is read again when it is asked for. Only under its lock. */
+    /** Forgets a collection that is no longer tracked. Only under its lock. */
     void forget(Namespace namespace) {
         placements.remove(namespace);
     }
@@ -401,10 +400,5 @@ public final class ClusterCatalog {
 
     Clock clock() {
         return clock;
-    }
-
-    /** Forgets what is in memory: the store may have been changed by another leader. */
-    public void forget() {
-        placements.clear();
     }
 }

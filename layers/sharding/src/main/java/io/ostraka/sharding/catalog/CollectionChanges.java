@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
@@ -16,6 +17,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
@@ -51,6 +53,7 @@ public final class CollectionChanges {
                         "Collection '%s' is sharded with key %s",
                         namespace, existing.get().row().key());
             }
+            catalog.chunkDeletions().finish(row.uuid());
             CollectionPlacement placement = CollectionPlacement.of(row, chunks);
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
@@ -108,11 +111,8 @@ public final class CollectionChanges {
     }
 
     private List<CatalogStore.Change> chunkDeletions(Namespace namespace) {
-        List<CatalogStore.Change> changes = new ArrayList<>();
-        for (ChunkRow chunk : catalog.load(namespace).orElseThrow().rows()) {
-            changes.add(new CatalogStore.Change.Delete(ClusterCatalog.CHUNKS, new BsonObjectId(chunk.id())));
-        }
-        return changes;
+        return new ArrayList<>(
+                catalog.chunkDeletions().of(catalog.load(namespace).orElseThrow()));
     }
 
     private List<BsonDocument> zoneRanges(Namespace namespace) {
@@ -280,7 +280,7 @@ public final class CollectionChanges {
                         "renameCollection", from.toString(), new BsonDocument("to", new BsonString(to.toString())))));
         catalog.store().commit(changes);
         catalog.forget(from);
-        catalog.forget(to);
+        catalog.remember(existing.get().with(row));
         catalog.indexLocks().update(to, row.globalIndexes());
         return null;
     }
@@ -363,10 +363,7 @@ public final class CollectionChanges {
         List<CatalogStore.Change> changes = new ArrayList<>();
         changes.add(new CatalogStore.Change.Delete(ClusterCatalog.COLLECTIONS, new BsonString(namespace.toString())));
         changes.add(catalog.history().of(namespace, placement.row().uuid(), List.of()));
-        placement
-                .rows()
-                .forEach(chunk -> changes.add(
-                        new CatalogStore.Change.Delete(ClusterCatalog.CHUNKS, new BsonObjectId(chunk.id()))));
+        changes.addAll(catalog.chunkDeletions().of(placement));
         return changes;
     }
 
@@ -377,7 +374,7 @@ public final class CollectionChanges {
     }
 
     private static boolean isOn(CollectionPlacement placement, ShardId shard) {
-        return placement.rows().stream().allMatch(chunk -> chunk.shard().equals(shard));
+        return placement.table().shards().equals(Set.of(shard));
     }
 
     /**
@@ -407,12 +404,14 @@ public final class CollectionChanges {
             CollectionRow row = now.refined(key, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
+            List<ChunkRow> chunks = new ArrayList<>();
             long version = 1L << 32;
             for (ChunkRow chunk : old.rows()) {
                 BsonDocument stored = chunk.at(version++).toBson();
                 stored.put("min", key.bounds().extend(chunk.min()));
                 stored.put("max", key.bounds().extend(chunk.max()));
                 changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, stored));
+                chunks.add(ChunkRow.of(RawDocument.of(stored), key));
             }
             for (BsonDocument zone : zoneRanges(namespace)) {
                 BsonDocument stored = zone.clone();
@@ -422,8 +421,9 @@ public final class CollectionChanges {
             }
             changes.add(catalog.changelogEntry(
                     "refineCollectionShardKey.end", namespace.toString(), new BsonDocument("newKey", key.describe())));
+            CollectionPlacement refined = CollectionPlacement.of(row, chunks);
             catalog.store().commit(changes);
-            catalog.forget(namespace);
+            catalog.remember(refined);
             return null;
         });
     }
@@ -470,7 +470,7 @@ public final class CollectionChanges {
                     namespace.toString(),
                     new BsonDocument("shardKey", form.key().describe()).append("shard", new BsonString(shard.name()))));
             catalog.store().commit(changes);
-            catalog.forget(namespace);
+            catalog.remember(CollectionPlacement.of(row, List.of(whole)));
             catalog.indexLocks().update(namespace, row.globalIndexes());
             return true;
         });

@@ -60,9 +60,13 @@ final class CollectionPlacement {
         return new CollectionPlacement(row, chunks.with(gone, come), table.with(changed));
     }
 
-    /** This under a changed row of the same generation. */
+    /** Returns the same chunks under another name or generation, with the same shard key. */
     CollectionPlacement with(CollectionRow newRow) {
-        return new CollectionPlacement(newRow, chunks, table);
+        return new CollectionPlacement(newRow, chunks, table.with(newRow.head()));
+    }
+
+    List<ChunkRow> jumbo() {
+        return chunks.jumbo();
     }
 
     /** The first version of the next major: what a move gives. */

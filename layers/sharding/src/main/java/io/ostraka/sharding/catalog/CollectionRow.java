@@ -92,9 +92,12 @@ public record CollectionRow(
 
     /** Builds the routing table from all of the collection's chunks. */
     public RoutingTable routingTable(Collection<ChunkRow> chunks) {
-        RoutingTable.Head head = new RoutingTable.Head(
+        return RoutingTable.of(head(), chunks.stream().map(ChunkRow::toChunk).toList());
+    }
+
+    RoutingTable.Head head() {
+        return new RoutingTable.Head(
                 namespace, uuid, key, unique(), !isUnsplittable(), generation, StoredGlobalIndex.published(document));
-        return RoutingTable.of(head, chunks.stream().map(ChunkRow::toChunk).toList());
     }
 
     public boolean unique() {

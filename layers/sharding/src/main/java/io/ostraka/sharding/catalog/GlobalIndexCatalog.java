@@ -48,9 +48,10 @@ public final class GlobalIndexCatalog {
                                 catalog.clock().wallMillis())
                         .document();
             }
+            CollectionPlacement placement = catalog.require(namespace);
             catalog.store().commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next)));
             if (publishes) {
-                catalog.forget(namespace);
+                catalog.remember(placement.with(CollectionRow.of(next)));
             }
             catalog.indexLocks().update(namespace, indexes);
             return null;

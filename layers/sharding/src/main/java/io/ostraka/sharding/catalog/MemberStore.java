@@ -3,6 +3,7 @@ package io.ostraka.sharding.catalog;
 import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Deadline;
@@ -10,7 +11,6 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.layout.RecordCursor;
@@ -26,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -77,11 +78,25 @@ public final class MemberStore implements CatalogStore {
             atomicWrite.noop(operation());
         }
         MemberStore past = new MemberStore(views, collectionWriter, atomicWrite, format, clusterClock, clock, duty);
-        past.snapshots = () -> views.at(time.getValue())
-                .orElseThrow(() -> ErrorCode.SNAPSHOT_TOO_OLD.because(
-                        "The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or keep a longer history with the cluster parameter snapshotHistory.",
-                        time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc())));
+        past.snapshots = () -> views.at(time.getValue()).orElseThrow(() -> expired(time));
         return past;
+    }
+
+    private static CommandException expired(BsonTimestamp time) {
+        return ErrorCode.SNAPSHOT_TOO_OLD.because(
+                "The config servers no longer have the routing table of time (%d, %d). Start a new snapshot, or keep a longer history with the cluster parameter snapshotHistory.",
+                time.getValue() >>> 32, Integer.toUnsignedLong(time.getInc()));
+    }
+
+    @Override
+    public void scanReplaced(String collection, BsonTimestamp time, Consumer<RawDocument> visitor) {
+        try (Snapshot past = views.at(time.getValue()).orElseThrow(() -> expired(time));
+                Snapshot now = views.open()) {
+            past.find(namespace(collection))
+                    .ifPresent(entry -> now.changedSince(time.getValue(), entry)
+                            .orElseThrow(() -> expired(time))
+                            .forEach(id -> past.document(entry, id).ifPresent(visitor)));
+        }
     }
 
     @Override
@@ -120,23 +135,25 @@ public final class MemberStore implements CatalogStore {
     @Override
     public List<RawDocument> raw(String collection, BsonDocument filter) {
         List<RawDocument> found = new ArrayList<>();
-        try (Snapshot snapshot = snapshots.get()) {
-            Optional<CollectionEntry> entry = snapshot.find(namespace(collection));
-            if (entry.isEmpty()) {
-                return found;
+        scan(collection, document -> {
+            if (filter.entrySet().stream().allMatch(field -> field.getValue().equals(document.get(field.getKey())))) {
+                found.add(document);
             }
-            try (RecordCursor rows = snapshot.stored(entry.get()).scan()) {
-                while (rows.next()) {
-                    RawDocument document = rows.document();
-                    boolean matches = filter.entrySet().stream()
-                            .allMatch(field -> field.getValue().equals(document.get(field.getKey())));
-                    if (matches) {
-                        found.add(document);
+        });
+        return found;
+    }
+
+    @Override
+    public void scan(String collection, Consumer<RawDocument> visitor) {
+        try (Snapshot snapshot = snapshots.get()) {
+            snapshot.find(namespace(collection)).ifPresent(entry -> {
+                try (RecordCursor rows = snapshot.stored(entry).scan()) {
+                    while (rows.next()) {
+                        visitor.accept(rows.document());
                     }
                 }
-            }
+            });
         }
-        return found;
     }
 
     @Override

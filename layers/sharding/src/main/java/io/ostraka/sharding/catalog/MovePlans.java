@@ -290,9 +290,12 @@ public final class MovePlans {
         List<ChunkRow> removed = new ArrayList<>(overlapping);
         if (staying.isEmpty()) {
             // One chunk that stays gets the new major version too, so that the donor's old version is stale.
-            placement.rows().stream()
-                    .filter(row -> row.shard().equals(plan.from()) && !range.covers(row.range()))
+            placement
+                    .table()
+                    .ownedBy(plan.from())
+                    .filter(chunk -> !range.covers(chunk.range()))
                     .findFirst()
+                    .map(chunk -> placement.at(chunk.range().min()))
                     .ifPresent(row -> {
                         removed.add(row);
                         staying.add(row);

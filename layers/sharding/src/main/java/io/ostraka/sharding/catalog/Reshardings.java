@@ -19,7 +19,6 @@ import java.util.concurrent.CompletableFuture;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonObjectId;
 import org.bson.BsonString;
 
 /**
@@ -200,8 +199,7 @@ public final class Reshardings {
                         "The %s of '%s' was aborted", plan.purpose().word(), plan.namespace());
             }
             CollectionPlacement old = catalog.require(plan.namespace());
-            old.rows().stream()
-                    .map(ChunkRow::shard)
+            old.table().shards().stream()
                     .filter(shard -> !donors.contains(shard))
                     .findFirst()
                     .ifPresent(forgotten -> {
@@ -213,9 +211,7 @@ public final class Reshardings {
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(with);
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next.document()));
-            old.rows()
-                    .forEach(chunk -> changes.add(
-                            new CatalogStore.Change.Delete(ClusterCatalog.CHUNKS, new BsonObjectId(chunk.id()))));
+            changes.addAll(catalog.chunkDeletions().of(old));
             chunks.forEach(chunk -> changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, chunk.toBson())));
             BsonDocument ofCollection =
                     new BsonDocument("ns", new BsonString(plan.namespace().toString()));
@@ -232,8 +228,9 @@ public final class Reshardings {
                     plan.namespace().toString(),
                     new BsonDocument("shardKey", plan.key().pattern())
                             .append("numChunks", new BsonInt32(chunks.size()))));
+            CollectionPlacement placement = CollectionPlacement.of(next, chunks);
             catalog.store().commit(changes);
-            catalog.forget(plan.namespace());
+            catalog.remember(placement);
             return null;
         });
     }

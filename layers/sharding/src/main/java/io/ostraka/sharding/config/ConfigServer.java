@@ -14,6 +14,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.Changelog;
+import io.ostraka.sharding.catalog.ChunkDeletions;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionChanges;
@@ -249,6 +250,8 @@ public final class ConfigServer implements AutoCloseable {
         server.task("auto-merger").every(parts.balancer().merges(), server.merger::round);
         server.task("split-settings").every(SplitSettingsPublisher.INTERVAL, splitSettings::round);
         server.task("temporary-collection-leases").every(TemporaryCollectionLeases.INTERVAL, server.leases::expire);
+        server.task("chunk-deletions")
+                .every(ChunkDeletions.INTERVAL, server.services.catalog().chunkDeletions()::round);
         server.task("index-consistency").every(parts.balancer().indexLooks(), server.indexLooks::round);
         server.globalIndexes.start(server.task("global-indexes"));
         server.task("config-addresses")

@@ -6,20 +6,22 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.RoutingRequests.CreateDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
+import io.ostraka.command.request.cluster.RoutingRequests.GetShardVersionRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
-import io.ostraka.core.placement.ChunkCodec;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.PastTables;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.ddl.Coordinator;
@@ -50,16 +52,17 @@ import org.bson.BsonTimestamp;
  * What routers and shards ask to learn about placement.
  *
  * <pre>
- * { _configsvrGetRouting: "db.coll", since: {e, t, v}?, at: Timestamp? }  →
+ * { _configsvrGetRouting: "db.coll", since: {e, t, v}?, at: Timestamp?, paged: b?, from: BinData? }  →
  *     { database: {primary, version}?, tracked: false }
  *   | { database, tracked: true, uuid, key, unique, unsplittable, epoch, timestamp, full: bool, chunks: BinData(ChunkCodec),
- *       chunkBytes, clusterChunkBytes, autosplit, formerly: [uuid ...], defaultCollation? }
+ *       highest, more, chunkBytes, clusterChunkBytes, autosplit, formerly: [uuid ...], defaultCollation? }
+ * { _configsvrGetShardVersion: "db.coll", shard }  →  { version: {e, t, v} }
  * { _configsvrGetDatabase: "db", collections: b? } →  { database: {primary, version}?, closed?, collections: {name: shard ...}? }
  * { _configsvrCreateDatabase: "db", primaryShard? } →  { database: {primary, version} }
  * { _configsvrGetShards: 1 }                      →  { shards: [row ...], chunkBytes, dataFormat }
  * { _configsvrGetStreamPlacement: "db.coll" }     →  { time, inDdl, version?, primary? }
  * { _configsvrRouterPing: "host:port", row }      →  { }
- * { _configsvrConfirm: 1 }                        →  { }   only from the config servers' primary
+ * { _configsvrConfirm: 1 }                        →  { dataFormat }   only from the config servers' primary
  * { _configsvrIsChanging: "db.coll" }             →  { changing: b }   whether a change has it, or may have it yet
  * </pre>
  *
@@ -71,18 +74,25 @@ final class RoutingCommands {
 
     private final ConfigServices services;
     private final ForeignShards foreign;
+    private final PastTables pastTables;
     private final Map<String, BsonDocument> pendingPings = new ConcurrentHashMap<>();
     private final SharedCall<String, Boolean> pingCommits = new SharedCall<>();
 
     RoutingCommands(ConfigServices services, ForeignShards foreign) {
         this.services = services;
         this.foreign = foreign;
+        pastTables = new PastTables(services.store());
     }
 
     List<Command<?>> all() {
         return List.of(
                 CommandSpec.internal(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse)
                         .handle((request, operation) -> withTopologyTime(routing(request, operation))),
+                CommandSpec.internal(
+                                GetShardVersionRequest.NAME,
+                                CommandRequirements.Kind.READ,
+                                GetShardVersionRequest::parse)
+                        .handle(this::shardVersion),
                 CommandSpec.internal(GetDatabaseRequest.NAME, CommandRequirements.Kind.READ, GetDatabaseRequest::parse)
                         .handle((request, operation) -> withTopologyTime(database(request, operation))),
                 CommandSpec.internal(
@@ -108,7 +118,7 @@ final class RoutingCommands {
                 CommandSpec.internal(ConfirmRequest.NAME, CommandRequirements.Kind.CONTROL, ConfirmRequest::parse)
                         .handle((_, _) -> {
                             services.store().confirm();
-                            return new BsonDocument();
+                            return withDataFormat(new BsonDocument());
                         }),
                 CommandSpec.internal(IsChangingRequest.NAME, CommandRequirements.Kind.CONTROL, IsChangingRequest::parse)
                         .handle((request, _) -> {
@@ -122,8 +132,8 @@ final class RoutingCommands {
     List<Command<?>> onSecondary(Supplier<BsonTimestamp> applied) {
         return List.of(
                 CommandSpec.internal(GetRoutingRequest.NAME, CommandRequirements.Kind.READ, GetRoutingRequest::parse)
-                        .handle((request, _) -> withTopologyTime(routing(
-                                request, services.catalog().at(request.at().orElseGet(applied))))),
+                        .handle((request, _) ->
+                                withTopologyTime(routingAt(request.at().orElseGet(applied), request, Optional::empty))),
                 CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
                         .handle((_, _) -> shards()));
     }
@@ -131,13 +141,43 @@ final class RoutingCommands {
     private BsonDocument routing(GetRoutingRequest request, Operation operation) {
         foreign.checkLookup(request.namespace().database(), operation);
         services.store().checkPresent();
-        return routing(request, request.at().map(services.catalog()::at).orElseGet(services::catalog));
+        if (request.at().isPresent()) {
+            return routingAt(
+                    request.at().get(), request, () -> services.catalog().appliedTable(request.namespace()));
+        }
+        return routing(request, services.catalog(), services.catalog().table(request.namespace()), Optional.empty());
     }
 
-    private BsonDocument routing(GetRoutingRequest request, ClusterCatalog catalog) {
-        BsonDocument reply = new BsonDocument();
+    private BsonDocument routingAt(
+            BsonTimestamp time, GetRoutingRequest request, Supplier<Optional<RoutingTable>> latest) {
+        ClusterCatalog then = services.catalog().at(time); // The store has now reached that time.
+        Optional<CollectionRow> row = then.collection(request.namespace());
+        Optional<RoutingTable> current = row.flatMap(_ -> latest.get());
+        return routing(request, then, row.map(found -> pastTables.at(time, found, current)), current);
+    }
+
+    private BsonDocument shardVersion(GetShardVersionRequest request, Operation operation) {
+        foreign.checkLookup(request.namespace().database(), operation);
+        services.store().checkPresent();
+        PlacementVersion version = services.catalog()
+                .table(request.namespace())
+                .map(table -> table.versionOf(request.shard()))
+                .orElse(PlacementVersion.UNTRACKED);
+        return new BsonDocument(GetShardVersionRequest.VERSION, version.toRaw().toBson());
+    }
+
+    private BsonDocument withDataFormat(BsonDocument reply) {
+        return reply.append(
+                GetShardsRequest.DATA_FORMAT, new BsonInt32(services.store().formatVersion()));
+    }
+
+    private BsonDocument routing(
+            GetRoutingRequest request,
+            ClusterCatalog catalog,
+            Optional<RoutingTable> table,
+            Optional<RoutingTable> current) {
+        BsonDocument reply = withDataFormat(new BsonDocument());
         catalog.database(request.namespace().database()).ifPresent(row -> reply.append("database", brief(row)));
-        Optional<RoutingTable> table = catalog.table(request.namespace());
         reply.append("tracked", BsonBoolean.valueOf(table.isPresent()));
         if (table.isEmpty()) {
             BsonDocument rename =
@@ -149,9 +189,7 @@ final class RoutingCommands {
                             .isPresent()));
         }
         RoutingTable.Head head = table.get().head();
-        boolean full =
-                request.since().isEmpty() || !request.since().get().generation().equals(head.generation());
-        byte[] chunks = ChunkCodec.encode(catalog.changedSince(table.get(), request.since()));
+        reply.putAll(RoutingPage.of(request, table.get(), current));
         Optional<CollectionRow> row = catalog.collection(request.namespace());
         long chunkBytes = row.map(found -> services.settings().chunkBytes(found))
                 .orElseGet(() -> services.settings().chunkBytes());
@@ -169,8 +207,6 @@ final class RoutingCommands {
                 .append("unsplittable", BsonBoolean.valueOf(!head.splittable()))
                 .append("epoch", new BsonObjectId(head.generation().epoch()))
                 .append("timestamp", head.generation().timestamp())
-                .append("full", BsonBoolean.valueOf(full))
-                .append("chunks", new BsonBinary(chunks))
                 .append("chunkBytes", new BsonInt64(chunkBytes))
                 .append("clusterChunkBytes", new BsonInt64(services.settings().chunkBytes()))
                 .append("autosplit", BsonBoolean.valueOf(autosplit));
@@ -230,11 +266,8 @@ final class RoutingCommands {
         List<ShardRow> shards = services.catalog().shards();
         BsonArray rows = new BsonArray();
         shards.stream().map(ShardRow::document).forEach(rows::add);
-        return new BsonDocument("shards", rows)
+        return withDataFormat(new BsonDocument("shards", rows))
                 .append(GetShardsRequest.TOPOLOGY_TIME, topologyTime(shards))
-                .append(
-                        GetShardsRequest.DATA_FORMAT,
-                        new BsonInt32(services.store().formatVersion()))
                 .append("chunkBytes", new BsonInt64(services.settings().chunkBytes()));
     }
 

@@ -1,6 +1,8 @@
 package io.ostraka.sharding.consistency;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.HashVersion;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import java.util.ArrayList;
@@ -30,24 +32,26 @@ public final class MetadataCheck {
      *
      * @param primary of the database; empty if there is no such database
      * @param collections its rows of {@code config.collections}
-     * @param chunks rows of {@code config.chunks} by the collection's UUID
+     * @param chunks rows of {@code config.chunks} by the collection's UUID; not decoded, because there can be a million
      * @param zones rows of {@code config.tags} by namespace
      * @param local its collections on all shards
      */
     public record Found(
             Optional<ShardId> primary,
             List<BsonDocument> collections,
-            Map<UUID, List<BsonDocument>> chunks,
+            Map<UUID, List<RawDocument>> chunks,
             Map<String, List<BsonDocument>> zones,
             List<LocalCollection> local) {}
 
     private final Found found;
     private final boolean indexes;
+    private final Map<String, List<LocalCollection>> localByName;
     private final List<BsonDocument> wrong = new ArrayList<>();
 
     private MetadataCheck(Found found, boolean indexes) {
         this.found = found;
         this.indexes = indexes;
+        localByName = by(found.local, local -> local.namespace().toString());
     }
 
     /**
@@ -59,6 +63,15 @@ public final class MetadataCheck {
         MetadataCheck check = new MetadataCheck(found, indexes);
         found.collections.forEach(check::collection);
         check.misplaced();
+        return check.wrong;
+    }
+
+    /** Returns only what is wrong on the shards, given the owners of each collection. It reads no chunks. */
+    public static List<BsonDocument> ofShards(Found found, Function<Namespace, Set<ShardId>> owners) {
+        MetadataCheck check = new MetadataCheck(found, true);
+        found.collections.forEach(row -> check.shards(
+                row,
+                new TreeSet<>(owners.apply(Namespace.parse(row.getString("_id").getValue())))));
         return check.wrong;
     }
 
@@ -75,7 +88,7 @@ public final class MetadataCheck {
                 .withDefaults(row.getDocument("keyDefaults", new BsonDocument()))
                 .withHashVersion(HashVersion.read(row));
         UUID uuid = row.getBinary("uuid").asUuid();
-        List<BsonDocument> chunks = found.chunks.getOrDefault(uuid, List.of());
+        List<RawDocument> chunks = found.chunks.getOrDefault(uuid, List.of());
         if (found.primary.isEmpty()) {
             add(Inconsistency.HIDDEN_SHARDED_COLLECTION, details(row));
         }
@@ -96,11 +109,18 @@ public final class MetadataCheck {
         if (!unsplittable) {
             zones(row, key);
         }
-        shards(row, uuid, unsplittable, chunks);
+        Set<ShardId> owners = new TreeSet<>();
+        chunks.forEach(
+                chunk -> owners.add(new ShardId(chunk.get("shard").asString().getValue())));
+        shards(row, owners);
     }
 
     /** A range and the row it comes from. */
-    private record Ranged(byte[] min, byte[] max, BsonDocument row) {
+    private record Ranged(byte[] min, byte[] max, RawDocument stored) {
+        BsonDocument row() {
+            return stored.toBson();
+        }
+
         static List<Ranged> sorted(List<Ranged> all) {
             return all.stream()
                     .sorted((one, other) -> Arrays.compareUnsigned(one.min, other.min))
@@ -108,14 +128,15 @@ public final class MetadataCheck {
         }
     }
 
-    private void routing(BsonDocument row, ShardKey key, List<BsonDocument> chunks) {
+    private void routing(BsonDocument row, ShardKey key, List<RawDocument> chunks) {
         List<Ranged> ranges = new ArrayList<>();
-        for (BsonDocument chunk : chunks) {
+        for (RawDocument stored : chunks) {
+            BsonDocument chunk = stored.toBson();
             if (isBound(key, chunk.get("min")) && isBound(key, chunk.get("max"))) {
                 ranges.add(new Ranged(
                         key.bounds().encode(chunk.getDocument("min")),
                         key.bounds().encode(chunk.getDocument("max")),
-                        chunk));
+                        stored));
             } else {
                 add(
                         Inconsistency.CORRUPTED_CHUNK_SHARD_KEY,
@@ -129,7 +150,7 @@ public final class MetadataCheck {
         if (!Arrays.equals(sorted.getFirst().min, key.lowest())) {
             add(
                     Inconsistency.ROUTING_TABLE_MISSING_MIN_KEY,
-                    details(row).append("minKey", sorted.getFirst().row.get("min")));
+                    details(row).append("minKey", sorted.getFirst().row().get("min")));
         }
         Ranged highest = sorted.getFirst();
         for (Ranged next : sorted.subList(1, sorted.size())) {
@@ -137,14 +158,16 @@ public final class MetadataCheck {
             if (order != 0) {
                 add(
                         order < 0 ? Inconsistency.ROUTING_TABLE_RANGE_GAP : Inconsistency.ROUTING_TABLE_RANGE_OVERLAP,
-                        details(row).append("chunk1", highest.row).append("chunk2", next.row));
+                        details(row).append("chunk1", highest.row()).append("chunk2", next.row()));
             }
             if (Arrays.compareUnsigned(highest.max, next.max) < 0) {
                 highest = next;
             }
         }
         if (!Arrays.equals(highest.max, key.highest())) {
-            add(Inconsistency.ROUTING_TABLE_MISSING_MAX_KEY, details(row).append("maxKey", highest.row.get("max")));
+            add(
+                    Inconsistency.ROUTING_TABLE_MISSING_MAX_KEY,
+                    details(row).append("maxKey", highest.row().get("max")));
         }
     }
 
@@ -171,7 +194,7 @@ public final class MetadataCheck {
                 ranges.add(new Ranged(
                         key.bounds().encode(key.bounds().complete(zone.getDocument("min"))),
                         key.bounds().encode(key.bounds().complete(zone.getDocument("max"))),
-                        zone));
+                        RawDocument.of(zone)));
             } else {
                 add(
                         Inconsistency.CORRUPTED_ZONE_SHARD_KEY,
@@ -183,20 +206,20 @@ public final class MetadataCheck {
             if (Arrays.compareUnsigned(sorted.get(i - 1).max, sorted.get(i).min) > 0) {
                 add(
                         Inconsistency.ZONES_RANGE_OVERLAP,
-                        details(row).append("zone1", sorted.get(i - 1).row).append("zone2", sorted.get(i).row));
+                        details(row)
+                                .append("zone1", sorted.get(i - 1).row())
+                                .append("zone2", sorted.get(i).row()));
             }
         }
     }
 
     private List<LocalCollection> on(String namespace) {
-        return found.local.stream()
-                .filter(local -> local.namespace().toString().equals(namespace))
-                .toList();
+        return localByName.getOrDefault(namespace, List.of());
     }
 
-    private void shards(BsonDocument row, UUID uuid, boolean unsplittable, List<BsonDocument> chunks) {
-        Set<ShardId> owners = new TreeSet<>();
-        chunks.forEach(chunk -> owners.add(new ShardId(chunk.getString("shard").getValue())));
+    private void shards(BsonDocument row, Set<ShardId> owners) {
+        UUID uuid = row.getBinary("uuid").asUuid();
+        boolean unsplittable = row.getBoolean("unsplittable", BsonBoolean.FALSE).getValue();
         List<LocalCollection> owning = new ArrayList<>();
         for (LocalCollection local : on(row.getString("_id").getValue())) {
             boolean owns = owners.remove(local.shard());

@@ -2,7 +2,6 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.request.cluster.RoutingReply;
-import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -22,7 +21,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Stream;
-import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -127,9 +125,8 @@ public final class PlacementRefresher {
 
     private RoutingReply fetch(Namespace namespace, Operation operation) {
         Optional<RoutingTable> previous = known(namespace).flatMap(RoutingReply::table);
-        BsonDocument request = new GetRoutingRequest(namespace, previous.map(RoutingTable::highest)).toBson();
-        BsonDocument reply = counters.measure(previous.isPresent(), () -> config.ask(request, operation));
-        RoutingReply routing = RoutingReply.parse(namespace, reply, previous);
+        RoutingReply routing = counters.measure(
+                previous.isPresent(), () -> config.routing(namespace, previous, Optional.empty(), operation));
         routing.clusterChunkBytes().ifPresent(bytes -> clusterChunkBytes = bytes);
         return routing;
     }

@@ -75,8 +75,8 @@ public final class ShardGuard implements PlacementGuard {
 
     private final boolean ofConfigServer;
 
-    private final PastPlacements<PastPlacement> past = new PastPlacements<>(placement ->
-            placement.ownership().map(each -> each.owned().asList().size()).orElse(0));
+    private final PastPlacements<PastPlacement> past = new PastPlacements<>(
+            placement -> placement.table().map(RoutingTable::size).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
     private final DatabaseCache databases = new DatabaseCache();
@@ -339,18 +339,14 @@ public final class ShardGuard implements PlacementGuard {
         if (failedRouterChecks.remove(namespace)) {
             throw stale(namespace, received, mine);
         }
-        BsonDocument reply;
+        PlacementVersion current;
         try {
-            reply = parts().config().ask(new GetRoutingRequest(namespace, Optional.empty()).toBson(), operation);
+            current = parts().config()
+                    .versionOf(namespace, parts().identity().get().orElseThrow().shard(), operation);
         } catch (CommandException error) {
             failedRouterChecks.add(namespace);
             throw error;
         }
-        PlacementVersion current = RoutingReply.parse(namespace, reply, Optional.empty())
-                .table()
-                .map(table ->
-                        table.versionOf(parts().identity().get().orElseThrow().shard()))
-                .orElse(PlacementVersion.UNTRACKED);
         if (!received.agreesWith(current)) {
             throw stale(namespace, received, current);
         }
@@ -523,15 +519,19 @@ public final class ShardGuard implements PlacementGuard {
         return placement.ownership().isEmpty() && placement.isPrimaryShard();
     }
 
-    private record PastPlacement(Optional<Ownership> ownership, boolean isPrimaryShard) {}
+    private record PastPlacement(Optional<RoutingTable> table, Optional<Ownership> ownership, boolean isPrimaryShard) {}
 
     private PastPlacement placementAt(Operation operation, Namespace namespace, BsonTimestamp time) {
         return past.get(namespace, time, () -> {
-            BsonDocument reply = parts().config()
-                    .ask(new GetRoutingRequest(namespace, Optional.empty(), Optional.of(time)).toBson(), operation);
+            // A secondary has no current table.
+            Optional<RoutingTable> known = parts().refresher()
+                    .known(namespace)
+                    .flatMap(RoutingReply::table)
+                    .or(() -> past.findAny(namespace).flatMap(PastPlacement::table));
+            RoutingReply routing = parts().config().routing(namespace, known, Optional.of(time), operation);
             ShardId shard = parts().identity().get().orElseThrow().shard();
-            RoutingReply routing = RoutingReply.parse(namespace, reply, Optional.empty());
             return new PastPlacement(
+                    routing.table(),
                     routing.table().map(table -> Ownerships.ranges(table, shard)),
                     versionIfPrimaryShard(routing.database()).isPresent());
         });

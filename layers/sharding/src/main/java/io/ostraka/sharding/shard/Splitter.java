@@ -11,6 +11,7 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
@@ -23,6 +24,7 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.protocol.ChunkRequests.CommitSplitRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MarkJumboRequest;
 import io.ostraka.sharding.protocol.ChunkRequests.MoveTopChunkRequest;
@@ -90,10 +92,13 @@ public final class Splitter {
 
     private static final int ENTRIES_PER_STEP = 20_000;
 
+    /** Covers the bounds of any shard key. */
+    private static final KeyRange ALL_KEYS = new KeyRange(new byte[0], new byte[] {(byte) 0xFF, (byte) 0xFF});
+
     /** A chunk by its collection and lower end. */
     private record ChunkId(Namespace namespace, ByteBuffer min) {
         static final Comparator<ChunkId> ORDER =
-                Comparator.comparing(ChunkId::namespace).thenComparing(ChunkId::min);
+                Comparator.comparing(ChunkId::namespace).thenComparing(id -> id.min.array(), Arrays::compareUnsigned);
 
         static ChunkId of(Namespace namespace, Chunk chunk) {
             return new ChunkId(namespace, ByteBuffer.wrap(chunk.range().min()));
@@ -108,6 +113,21 @@ public final class Splitter {
                     ByteBuffer.wrap(chunk.range().max()),
                     known.chunkBytes(),
                     known.autosplit());
+        }
+    }
+
+    /** The routing for which a collection's chunks were last compared with their checks. */
+    private record Compared(PlacementVersion version, long chunkBytes, boolean autosplit) {
+        static Compared of(RoutingReply known) {
+            return new Compared(known.table().orElseThrow().highest(), known.chunkBytes(), known.autosplit());
+        }
+
+        /** Whether only the chunks above this version need another comparison. */
+        boolean precedes(Compared now) {
+            return version.generation().equals(now.version.generation())
+                    && !version.isNewerThan(now.version)
+                    && chunkBytes == now.chunkBytes
+                    && autosplit == now.autosplit;
         }
     }
 
@@ -173,6 +193,9 @@ public final class Splitter {
 
     /** Collections that an earlier primary has been splitting, until their first check. Only the splitter's thread. */
     private final Set<Namespace> inherited = new HashSet<>();
+
+    /** Only the splitter's thread. */
+    private final Map<Namespace, Compared> compared = new HashMap<>();
 
     private Catalog seenCatalog = Catalog.EMPTY;
 
@@ -301,15 +324,19 @@ public final class Splitter {
         for (Namespace namespace : List.copyOf(changed)) {
             long began = clock.nanos();
             boolean isInherited = inherited.contains(namespace);
-            forgetUnowned(namespace, shard.get());
-            if (catalog.find(namespace).flatMap(CollectionEntry::ownership).isPresent()) {
-                RoutingReply known = refresher
-                        .known(namespace)
-                        .filter(found -> found.table().isPresent())
-                        .orElseGet(() -> refresher.refresh(namespace, operation()));
-                if (known.table().isPresent()) {
-                    enqueueUnchecked(namespace, known, shard.get(), isInherited);
-                }
+            Optional<RoutingReply> known = catalog.find(namespace)
+                    .filter(_ -> !ReshardPlan.isCopy(namespace)) // The config servers do not track a copy.
+                    .flatMap(CollectionEntry::ownership)
+                    .map(_ -> refresher
+                            .known(namespace)
+                            .filter(found -> found.table().isPresent())
+                            .orElseGet(() -> refresher.refresh(namespace, operation())))
+                    .filter(found -> found.table().isPresent());
+            if (known.isPresent()) {
+                compare(namespace, known.get(), shard.get(), isInherited);
+            } else {
+                compared.remove(namespace);
+                forgetUnowned(namespace, ALL_KEYS, shard.get());
             }
             changed.remove(namespace);
             if (inherited.remove(namespace)) {
@@ -318,9 +345,27 @@ public final class Splitter {
         }
     }
 
-    private void forgetUnowned(Namespace namespace, ShardId shard) {
-        for (ChunkId id = looked.ceilingKey(new ChunkId(namespace, ByteBuffer.allocate(0)));
-                id != null && id.namespace.equals(namespace);
+    /** Queues the chunks that need a check. After a split or a migration it visits only the changed ones. */
+    private void compare(Namespace namespace, RoutingReply known, ShardId shard, boolean isInherited) {
+        RoutingTable table = known.table().orElseThrow();
+        Compared now = Compared.of(known);
+        Compared before = compared.get(namespace);
+        if (before != null && before.precedes(now)) {
+            List<Chunk> chunks = table.changedSince(before.version.asLong());
+            chunks.forEach(chunk -> forgetUnowned(namespace, chunk.range(), shard));
+            enqueueUnchecked(
+                    known, chunks.stream().filter(chunk -> chunk.owner().equals(shard)), isInherited);
+        } else {
+            forgetUnowned(namespace, ALL_KEYS, shard);
+            enqueueUnchecked(known, table.ownedBy(shard), isInherited);
+        }
+        compared.put(namespace, now);
+    }
+
+    private void forgetUnowned(Namespace namespace, KeyRange range, ShardId shard) {
+        ChunkId end = new ChunkId(namespace, ByteBuffer.wrap(range.max()));
+        for (ChunkId id = looked.ceilingKey(new ChunkId(namespace, ByteBuffer.wrap(range.min())));
+                id != null && ChunkId.ORDER.compare(id, end) < 0;
                 id = looked.higherKey(id)) {
             if (!isOwned(id, shard)) {
                 looked.remove(id);
@@ -344,11 +389,11 @@ public final class Splitter {
                 .isPresent();
     }
 
-    private void enqueueUnchecked(Namespace namespace, RoutingReply known, ShardId shard, boolean isInherited) {
+    private void enqueueUnchecked(RoutingReply known, Stream<Chunk> owned, boolean isInherited) {
         RoutingTable table = known.table().orElseThrow();
-        List<Chunk> unchecked = table.chunks().stream()
-                .filter(chunk -> chunk.owner().equals(shard)
-                        && !Checked.of(known, chunk).equals(looked.get(ChunkId.of(namespace, chunk))))
+        Namespace namespace = table.namespace();
+        List<Chunk> unchecked = owned.filter(
+                        chunk -> !Checked.of(known, chunk).equals(looked.get(ChunkId.of(namespace, chunk))))
                 .toList();
         if (!unchecked.isEmpty() && known.autosplit()) {
             loadJumboMarks(table, unchecked);
@@ -503,7 +548,7 @@ public final class Splitter {
             points.add(found.last().get());
         }
         // The balancer takes a part for one of average size until it is marked.
-        commit(table, points, chunkBytes)
+        commit(table, chunk, points, chunkBytes)
                 .ifPresent(after -> found.jumboKeys()
                         .forEach(key -> markJumbo(
                                 after, after.chunkOf(after.key().bounds().encode(key)), key)));
@@ -522,14 +567,14 @@ public final class Splitter {
     }
 
     /** Returns the routing table after the split. */
-    private Optional<RoutingTable> commit(RoutingTable table, List<BsonDocument> points, long chunkBytes) {
+    private Optional<RoutingTable> commit(RoutingTable table, Chunk split, List<BsonDocument> points, long chunkBytes) {
         BsonDocument command = new CommitSplitRequest(table.namespace(), table.highest(), points).toBson();
         BsonDocument ignored = config.call(command, Deadline.in(clock, CALL_MILLIS));
         RoutingReply now = refresher.refresh(table.namespace(), operation());
         // What came out is known to be small or jumbo: only what is written to it from now on counts.
         now.table().ifPresent(after -> {
-            for (Chunk part : after.chunks()) {
-                if (part.version() > table.highest().asLong()) {
+            for (Chunk part : after.changedSince(table.highest().asLong())) {
+                if (split.range().covers(part.range())) {
                     looked.put(
                             ChunkId.of(table.namespace(), part),
                             new Checked(

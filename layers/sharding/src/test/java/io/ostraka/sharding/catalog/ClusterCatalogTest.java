@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -24,8 +26,10 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import java.util.stream.LongStream;
 import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -87,6 +91,78 @@ class ClusterCatalogTest {
         assertThat(table().versionOf(A).isNewerThan(before)).isTrue();
         assertThatThrownBy(() -> splits.split(THINGS, Optional.empty(), List.of(at(8), at(7))))
                 .isInstanceOf(CommandException.class);
+    }
+
+    private CollectionRow track(Namespace namespace, UUID uuid) {
+        CollectionRow row =
+                CollectionRow.create(namespace, uuid, KEY, false, new Generation(ids.objectId(), store.tick()), 0);
+        ChunkRow chunk = ChunkRow.first(
+                ids.objectId(), uuid, KEY, KEY.bounds().min(), KEY.bounds().max(), A, 1L << 32, store.tick());
+        changes.track(row, List.of(chunk), new BsonDocument());
+        return row;
+    }
+
+    private void splitInto(int chunks) {
+        splits.split(
+                THINGS,
+                Optional.empty(),
+                IntStream.range(1, chunks).mapToObj(ClusterCatalogTest::at).toList());
+    }
+
+    private int storedChunks() {
+        return store.raw(ClusterCatalog.CHUNKS, new BsonDocument()).size();
+    }
+
+    @Test
+    void theNextPrimaryDeletesTheManyChunksOfADroppedCollection() {
+        track(new Namespace("test", "other"), new UUID(2, 2));
+        splitInto(2_500);
+
+        changes.drop(THINGS, new UUID(1, 1));
+        assertThat(catalog().table(THINGS)).isEmpty();
+        assertThat(storedChunks()).isEqualTo(2_501);
+
+        catalog().chunkDeletions().round(Operation.ofProcess("test", "admin", Deadline.never(Clock.SYSTEM)));
+        assertThat(storedChunks()).isEqualTo(1);
+        assertThat(store.raw(ChunkDeletions.PENDING, new BsonDocument())).isEmpty();
+    }
+
+    @Test
+    void aCollectionWithADroppedUuidNeitherGetsNorLosesChunks() {
+        splitInto(1_500);
+        changes.drop(THINGS, new UUID(1, 1));
+
+        track(THINGS, new UUID(1, 1));
+        catalog.chunkDeletions().round(Operation.ofProcess("test", "admin", Deadline.never(Clock.SYSTEM)));
+
+        assertThat(catalog().table(THINGS).orElseThrow().size()).isEqualTo(1);
+    }
+
+    @Test
+    void aNewPrimaryScansTheChunksOnceAndSurvivesADamagedCollection() {
+        List<CollectionRow> rows = IntStream.range(0, 10)
+                .mapToObj(i -> track(new Namespace("test", "c" + i), new UUID(2, i)))
+                .toList();
+        store.commit(List.of(new CatalogStore.Change.Delete(
+                ClusterCatalog.CHUNKS,
+                new BsonObjectId(catalog.chunks(THINGS).getFirst().id()))));
+        int before = store.scans(ClusterCatalog.CHUNKS);
+
+        ClusterCatalog next = catalog();
+        rows.forEach(row -> assertThat(next.table(row.namespace())).isPresent());
+
+        assertThat(store.scans(ClusterCatalog.CHUNKS)).isEqualTo(before + 1);
+        assertThatThrownBy(() -> next.table(THINGS)).isInstanceOf(IllegalStateException.class);
+    }
+
+    @Test
+    void mergingAllChunksDividesALongRun() {
+        splitInto(ChunkSplits.MAX_POINTS);
+        splits.split(THINGS, Optional.empty(), List.of(at(10_000), at(10_001)));
+
+        assertThat(new ChunkMerges(catalog, splits).mergeAll(THINGS, A, Long.MAX_VALUE, List.of()))
+                .isEqualTo(ChunkSplits.MAX_POINTS + 1);
+        assertThat(catalog().table(THINGS).orElseThrow().size()).isEqualTo(1);
     }
 
     @Test
@@ -170,7 +246,7 @@ class ClusterCatalogTest {
                 }
             }
             if (random.nextInt(3) == 0) {
-                List<Chunk> changed = catalog.changedSince(table(), Optional.of(router.highest()));
+                List<Chunk> changed = table().changedSince(router.highest().asLong());
                 router = router.with(changed);
                 assertThat(router.chunks()).isEqualTo(table().chunks());
                 assertThat(router.versionOf(A)).isEqualTo(table().versionOf(A));

@@ -2,7 +2,9 @@ package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.node.change.Change;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -14,10 +16,17 @@ import org.bson.BsonValue;
 /** A store in memory. Filters are equalities of top-level fields. */
 public final class MemoryStore implements CatalogStore {
     private final Map<String, Map<BsonValue, BsonDocument>> collections = new LinkedHashMap<>();
+    private final Map<String, Integer> scans = new HashMap<>();
     private int time;
+
+    /** Returns how often a collection was read in full. */
+    synchronized int scans(String collection) {
+        return scans.getOrDefault(collection, 0);
+    }
 
     @Override
     public synchronized List<RawDocument> raw(String collection, BsonDocument filter) {
+        scans.merge(collection, 1, Integer::sum);
         List<RawDocument> found = new ArrayList<>();
         for (BsonDocument document :
                 collections.getOrDefault(collection, Map.of()).values()) {

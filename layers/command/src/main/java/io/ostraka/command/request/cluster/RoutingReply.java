@@ -59,9 +59,17 @@ public record RoutingReply(
      * @param previous the table whose version the request named; a partial reply holds only the chunks that changed since
      */
     public static RoutingReply parse(Namespace namespace, BsonDocument reply, Optional<RoutingTable> previous) {
+        return of(
+                reply,
+                flag(reply, "tracked")
+                        ? Optional.of(table(namespace, reply, chunks(reply), previous))
+                        : Optional.empty());
+    }
+
+    static RoutingReply of(BsonDocument reply, Optional<RoutingTable> table) {
         return new RoutingReply(
                 Database.in(reply),
-                flag(reply, "tracked") ? Optional.of(table(namespace, reply, previous)) : Optional.empty(),
+                table,
                 flag(reply, "renaming"),
                 Optional.ofNullable(reply.getDocument("defaultCollation", null)),
                 reply.getArray("formerly", new BsonArray()).stream()
@@ -75,8 +83,12 @@ public record RoutingReply(
                 flag(reply, "autosplit"));
     }
 
-    private static RoutingTable table(Namespace namespace, BsonDocument reply, Optional<RoutingTable> previous) {
-        List<Chunk> chunks = ChunkCodec.decode(reply.getBinary("chunks").getData());
+    static List<Chunk> chunks(BsonDocument reply) {
+        return ChunkCodec.decode(reply.getBinary("chunks").getData());
+    }
+
+    static RoutingTable table(
+            Namespace namespace, BsonDocument reply, List<Chunk> chunks, Optional<RoutingTable> previous) {
         if (!reply.getBoolean("full").getValue()) {
             return previous.orElseThrow().with(chunks);
         }
@@ -92,7 +104,7 @@ public record RoutingReply(
                 chunks);
     }
 
-    private static boolean flag(BsonDocument reply, String name) {
+    static boolean flag(BsonDocument reply, String name) {
         return reply.getBoolean(name, BsonBoolean.FALSE).getValue();
     }
 

@@ -1,10 +1,12 @@
 package io.ostraka.command.request.cluster;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardId;
 import java.util.Optional;
+import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -18,26 +20,67 @@ import org.jspecify.annotations.NullMarked;
 public final class RoutingRequests {
     private RoutingRequests() {}
 
-    /** Reads a routing table, or only the chunks that changed since a version. */
-    public record GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since, Optional<BsonTimestamp> at) {
+    /**
+     * Reads a routing table, or only the chunks in which it differs from a version. {@link RoutingLoader} sends it.
+     *
+     * @param at the time of a past table
+     * @param paged whether the reply may end early, with {@code more: true}
+     * @param from the upper bound of the previous page's last chunk
+     */
+    public record GetRoutingRequest(
+            Namespace namespace,
+            Optional<PlacementVersion> since,
+            Optional<BsonTimestamp> at,
+            boolean paged,
+            Optional<BsonBinary> from) {
         public static final String NAME = "_configsvrGetRouting";
 
         public GetRoutingRequest(Namespace namespace, Optional<PlacementVersion> since) {
-            this(namespace, since, Optional.empty());
+            this(namespace, since, Optional.empty(), false, Optional.empty());
         }
 
         public static GetRoutingRequest parse(Fields fields) {
             return new GetRoutingRequest(
                     Namespace.parse(fields.ownString()),
                     fields.document("since").map(PlacementVersion::of),
-                    fields.value("at").map(BsonValue::asTimestamp));
+                    fields.value("at").map(BsonValue::asTimestamp),
+                    fields.bool("paged", false),
+                    fields.value("from").map(BsonValue::asBinary));
+        }
+
+        /** Returns the request that config servers in a data format understand. */
+        public GetRoutingRequest inFormat(int dataFormat) {
+            return DataFormat.PAGED_ROUTING.isAllowedIn(dataFormat) || from.isPresent()
+                    ? this
+                    : new GetRoutingRequest(namespace, since.filter(_ -> at.isEmpty()), at, false, from);
         }
 
         public BsonDocument toBson() {
             BsonDocument command = new BsonDocument(NAME, new BsonString(namespace.toString()));
             at.ifPresent(time -> command.append("at", time));
             since.ifPresent(value -> command.append("since", value.toRaw().toBson()));
+            if (paged) {
+                command.append("paged", BsonBoolean.TRUE);
+            }
+            from.ifPresent(key -> command.append("from", key));
             return command;
+        }
+    }
+
+    /** Reads one shard's version of a collection. It needs {@link DataFormat#PAGED_ROUTING}. */
+    public record GetShardVersionRequest(Namespace namespace, ShardId shard) {
+        public static final String NAME = "_configsvrGetShardVersion";
+        /** The reply's field. */
+        public static final String VERSION = "version";
+
+        public static GetShardVersionRequest parse(Fields fields) {
+            return new GetShardVersionRequest(
+                    Namespace.parse(fields.ownString()), new ShardId(fields.requiredString("shard")));
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonString(namespace.toString()))
+                    .append("shard", new BsonString(shard.name()));
         }
     }
 

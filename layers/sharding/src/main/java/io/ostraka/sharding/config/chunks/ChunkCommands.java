@@ -209,9 +209,11 @@ public final class ChunkCommands {
 
     /** The chunk that holds the keys right below a bound. */
     private ChunkRow below(Namespace namespace, byte[] bound) {
-        return services.catalog().chunks(namespace).stream()
-                .filter(row -> Arrays.compareUnsigned(bound, row.range().max()) <= 0)
-                .findFirst()
+        return services.catalog()
+                .table(namespace)
+                .map(table -> table.chunkBelow(bound))
+                .flatMap(chunk ->
+                        services.catalog().chunk(namespace, chunk.range().min()))
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because("Collection '%s' is not sharded", namespace));
     }
 

@@ -9,8 +9,10 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.services.ConfigServices;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -33,13 +35,19 @@ public final class ChunkQueries {
     }
 
     private static BsonDocument find(ClusterCatalog catalog, FindChunksRequest request) {
+        Stream<ChunkRow> found = request.versions().isEmpty()
+                ? catalog.jumboChunks(request.namespace()).stream()
+                : catalog.table(request.namespace()).stream()
+                        .flatMap(table -> table.changedSince(
+                                Collections.min(request.versions()) - 1,
+                                table.key().lowest()))
+                        .filter(chunk -> request.versions().contains(chunk.version()))
+                        .flatMap(chunk ->
+                                catalog.chunk(request.namespace(), chunk.range().min()).stream())
+                        .filter(chunk -> request.versions().contains(chunk.version()));
         return new BsonDocument(
                 "chunks",
-                new BsonArray(catalog.chunks(request.namespace()).stream()
-                        .filter(chunk -> request.versions().isEmpty()
-                                ? chunk.jumbo()
-                                : request.versions().contains(chunk.version()))
-                        .limit(MAX_CHUNKS)
+                new BsonArray(found.limit(MAX_CHUNKS)
                         .map(chunk -> chunk.brief()
                                 .append("shard", new BsonString(chunk.shard().name())))
                         .toList()));
@@ -48,9 +56,7 @@ public final class ChunkQueries {
     private static BsonDocument countJumbo(ClusterCatalog catalog) {
         BsonDocument counts = new BsonDocument();
         for (CollectionRow collection : catalog.collections(Optional.empty())) {
-            long count = catalog.chunks(collection.namespace()).stream()
-                    .filter(ChunkRow::jumbo)
-                    .count();
+            long count = catalog.jumboChunks(collection.namespace()).size();
             if (count > 0) {
                 counts.put(collection.namespace().toString(), new BsonInt64(count));
             }

@@ -4,8 +4,10 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.request.cluster.CatalogRequests.CheckMetadataRequest;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.DatabaseRow;
@@ -28,8 +30,12 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
+import org.bson.BsonBinarySubType;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 
 /**
  * Checks that a database's catalog is consistent and matches its shards.
@@ -62,36 +68,45 @@ public final class CheckMetadataCommand {
 
     /** How many collections of a database have not the same indexes on all shards that own some of them. */
     long inconsistentIndexes(String database, Operation operation) {
-        return found(new CheckMetadataRequest(database, true, Optional.empty(), Optional.empty()), operation).stream()
+        CheckMetadataRequest request = new CheckMetadataRequest(database, true, Optional.empty(), Optional.empty());
+        Supplier<List<BsonDocument>> check = () -> MetadataCheck.ofShards(
+                gather(request, false, operation),
+                namespace -> services.catalog()
+                        .table(namespace)
+                        .map(RoutingTable::shards)
+                        .orElse(Set.of()));
+        return found(request, check, operation).stream()
                 .filter(Inconsistency.INCONSISTENT_INDEX::is)
                 .map(wrong -> wrong.getDocument("details").get("namespace"))
                 .distinct()
                 .count();
     }
 
-    private List<BsonDocument> found(CheckMetadataRequest request, Operation operation) {
+    private List<BsonDocument> found(
+            CheckMetadataRequest request, Supplier<List<BsonDocument>> check, Operation operation) {
         Duration timeout = request.lockMillis().map(Duration::ofMillis).orElse(Timeouts.LOCK.duration());
         try (var _ = services.locks().acquire(LockRequest.metadataCheck(request.database()), operation, timeout)) {
-            return look(request, operation);
+            return look(check, operation);
         }
     }
 
     private BsonDocument run(CheckMetadataRequest request, Operation operation) {
-        List<BsonDocument> wrong = found(request, operation);
+        List<BsonDocument> wrong = found(
+                request, () -> MetadataCheck.of(gather(request, true, operation), request.checkIndexes()), operation);
         return new BsonDocument("inconsistencies", new BsonArray(wrong.subList(0, Math.min(REPORTED, wrong.size()))));
     }
 
-    private List<BsonDocument> look(CheckMetadataRequest request, Operation operation) {
-        List<BsonDocument> first = MetadataCheck.of(gather(request, operation), request.checkIndexes());
+    private List<BsonDocument> look(Supplier<List<BsonDocument>> check, Operation operation) {
+        List<BsonDocument> first = check.get();
         if (first.isEmpty()) {
             return first;
         }
         operation.sleep(Duration.ofNanos(PAUSE_NANOS));
-        List<BsonDocument> second = MetadataCheck.of(gather(request, operation), request.checkIndexes());
+        List<BsonDocument> second = check.get();
         return second.stream().filter(first::contains).toList();
     }
 
-    private MetadataCheck.Found gather(CheckMetadataRequest request, Operation operation) {
+    private MetadataCheck.Found gather(CheckMetadataRequest request, boolean withRanges, Operation operation) {
         List<LocalCollection> local = new ArrayList<>();
         for (ShardRow shard : services.catalog().shards()) {
             BsonDocument reply = services.shards()
@@ -112,15 +127,25 @@ public final class CheckMetadataCommand {
             }
         }
         local.removeIf(each -> left.contains(each.namespace().toString()) || !isWanted(request, each.namespace()));
-        Map<UUID, List<BsonDocument>> chunks = new HashMap<>();
+        Map<UUID, List<RawDocument>> chunks = new HashMap<>();
         Map<String, List<BsonDocument>> zones = new HashMap<>();
-        for (BsonDocument row : collections) {
-            chunks.put(
-                    row.getBinary("uuid").asUuid(),
-                    services.store().find(ClusterCatalog.CHUNKS, new BsonDocument("uuid", row.get("uuid"))));
-            zones.put(
-                    row.getString("_id").getValue(),
-                    services.store().find(Zones.TAGS, new BsonDocument("ns", row.get("_id"))));
+        if (withRanges && !collections.isEmpty()) {
+            for (BsonDocument row : collections) {
+                chunks.put(row.getBinary("uuid").asUuid(), new ArrayList<>());
+                zones.put(row.getString("_id").getValue(), new ArrayList<>());
+            }
+            services.store().scan(ClusterCatalog.CHUNKS, chunk -> {
+                if (chunk.get("uuid") instanceof BsonBinary uuid
+                        && uuid.getType() == BsonBinarySubType.UUID_STANDARD.getValue()
+                        && chunks.containsKey(uuid.asUuid())) {
+                    chunks.get(uuid.asUuid()).add(chunk);
+                }
+            });
+            services.store().scan(Zones.TAGS, zone -> {
+                if (zone.get("ns") instanceof BsonString name && zones.containsKey(name.getValue())) {
+                    zones.get(name.getValue()).add(zone.toBson());
+                }
+            });
         }
         return new MetadataCheck.Found(
                 services.catalog().database(request.database()).map(DatabaseRow::primary),
