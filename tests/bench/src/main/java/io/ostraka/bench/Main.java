@@ -19,6 +19,7 @@ import io.ostraka.bench.processes.SecurityBench;
 import io.ostraka.bench.processes.SyncBench;
 import io.ostraka.bench.processes.TransactionBench;
 import io.ostraka.bench.replication.ReplicationBench;
+import io.ostraka.bench.scale.ChunkCountBench;
 import io.ostraka.bench.scale.ScaleBench;
 import io.ostraka.bench.scale.ShardCountBench;
 import io.ostraka.bench.size.SeriesBench;
@@ -60,6 +61,7 @@ public final class Main {
                    ostraka bench sync DIR [MB [SECONDS]]  a live move from the MongoDB in DIR, beside its database tools
                    ostraka bench network MS MBIT LOSS [DIR]  a cluster across slow links, or the MongoDB in DIR; needs root
                    ostraka bench shards [COUNT ...]    CPU time and messages of each role, from 1 to 50 shards
+                   ostraka bench chunks [COUNT]        snapshot reads, migrations, zones and a resharding with 800 and 64,000 chunks
                    ostraka bench soak [MINUTES [DIR]]  checked load with kills, migrations and backups; plots resource use
                    ostraka bench hot-shard [DIR]       load on 5% of the keys: shares and bytes moved, beside the MongoDB in DIR
                    ostraka bench global [DIR]          global indexes and colocated joins on 12 shards, beside the MongoDB in DIR
@@ -111,6 +113,7 @@ public final class Main {
             case "global" ->
                 GlobalIndexBench.run(Arrays.stream(rest).findFirst().map(Path::of));
             case "hedging" -> HedgingBench.run();
+            case "chunks" -> ChunkCountBench.run(rest.length == 0 ? 64_000 : Integer.parseInt(rest[0]));
             case "scale" -> ScaleBench.run();
             case "lab" -> LabBench.candidates(rest.length == 0 ? 100_000 : Integer.parseInt(rest[0]));
             case "lab-database" -> LabBench.database(rest.length == 0 ? 30 : Integer.parseInt(rest[0]));

@@ -85,8 +85,8 @@ public enum DataFormat {
     ROUTED_CHANGE_STREAMS(9),
     /** The config servers send a routing table in pages, a past one as a difference, or only a shard's version. */
     PAGED_ROUTING(9),
-    /** The chunks of a dropped or resharded collection can be deleted after the commit. */
-    DEFERRED_CHUNK_DELETION(9);
+    /** A drop, resharding or refinement can change the chunk documents after its commit. */
+    BATCHED_CHUNK_CHANGES(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -33,7 +33,7 @@ public final class ChunkDeletions {
 
     /** Returns the changes for the commit that removes a collection's UUID from the catalog. */
     List<CatalogStore.Change> of(CollectionPlacement placement) {
-        if (placement.rows().size() > BATCH && DataFormat.DEFERRED_CHUNK_DELETION.isAllowedIn(store.formatVersion())) {
+        if (placement.rows().size() > BATCH && DataFormat.BATCHED_CHUNK_CHANGES.isAllowedIn(store.formatVersion())) {
             return List.of(new CatalogStore.Change.Put(
                     PENDING,
                     new BsonDocument("_id", new BsonBinary(placement.row().uuid()))));

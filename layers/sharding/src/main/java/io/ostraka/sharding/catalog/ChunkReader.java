@@ -28,6 +28,6 @@ final class ChunkReader {
                 : row.range();
         previousMax = range.max();
         return new ChunkRow(
-                document, range, shards.computeIfAbsent(row.shard(), shard -> shard), row.version(), row.jumbo());
+                row.document(), range, shards.computeIfAbsent(row.shard(), shard -> shard), row.version(), row.jumbo());
     }
 }

@@ -136,13 +136,20 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return document.toBson();
     }
 
-    /** Reads what is stored. */
+    /** Reads a stored chunk. Bounds from before a refinement of the key are extended. */
     public static ChunkRow of(RawDocument row, ShardKey key) {
+        BsonDocument min = row.get("min").asDocument();
+        if (min.size() < key.size()) {
+            BsonDocument extended = row.toBson();
+            extended.put("min", key.bounds().extend(min));
+            extended.put("max", key.bounds().extend(extended.getDocument("max")));
+            return of(RawDocument.of(extended), key);
+        }
         RawCursor jumbo = row.find("jumbo");
         return new ChunkRow(
                 row,
                 new KeyRange(
-                        key.bounds().encode(row.get("min").asDocument()),
+                        key.bounds().encode(min),
                         key.bounds().encode(row.get("max").asDocument())),
                 new ShardId(row.get("shard").asString().getValue()),
                 row.get("lastmod").asTimestamp().getValue(),

@@ -6,7 +6,6 @@ import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
@@ -378,21 +377,22 @@ public final class CollectionChanges {
     }
 
     /**
-     * Gives a collection a longer key: bounds of chunks and zones get MinKey for the new fields, versions begin anew.
+     * Gives a collection a longer key: bounds of chunks and zones get MinKey for the new fields.
      *
      * Asking again changes nothing.
      *
      * @throws io.ostraka.core.error.CommandException 117 if the collection is another by now
      */
     public void refine(Namespace namespace, UUID uuid, ShardKey key, Generation generation) {
-        catalog.locked(namespace, () -> {
+        ChunkRefinement refinement = new ChunkRefinement(catalog);
+        CollectionPlacement placement = catalog.locked(namespace, () -> {
             CollectionPlacement old = catalog.require(namespace);
             if (!old.row().uuid().equals(uuid)) {
                 throw CONFLICTING_OPERATION_IN_PROGRESS.because(
                         "Collection '%s' was recreated during the operation", namespace);
             }
             if (old.row().generation().equals(generation)) {
-                return null;
+                return old;
             }
             CollectionRow now = stored(namespace);
             if (!now.key().isSupportedBy(key.pattern())) {
@@ -404,15 +404,7 @@ public final class CollectionChanges {
             CollectionRow row = now.refined(key, generation, catalog.clock().wallMillis());
             List<CatalogStore.Change> changes = new ArrayList<>();
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, row.document()));
-            List<ChunkRow> chunks = new ArrayList<>();
-            long version = 1L << 32;
-            for (ChunkRow chunk : old.rows()) {
-                BsonDocument stored = chunk.at(version++).toBson();
-                stored.put("min", key.bounds().extend(chunk.min()));
-                stored.put("max", key.bounds().extend(chunk.max()));
-                changes.add(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, stored));
-                chunks.add(ChunkRow.of(RawDocument.of(stored), key));
-            }
+            List<ChunkRow> chunks = refinement.begin(old, key, changes);
             for (BsonDocument zone : zoneRanges(namespace)) {
                 BsonDocument stored = zone.clone();
                 stored.put("min", key.bounds().complete(zone.getDocument("min")));
@@ -424,8 +416,9 @@ public final class CollectionChanges {
             CollectionPlacement refined = CollectionPlacement.of(row, chunks);
             catalog.store().commit(changes);
             catalog.remember(refined);
-            return null;
+            return refined;
         });
+        refinement.finish(placement.row());
     }
 
     /**

@@ -156,6 +156,26 @@ class ClusterCatalogTest {
     }
 
     @Test
+    void aRefinementOfManyChunksIsCompleteAtItsCommitAndResumesItsRewrite() {
+        splitInto(2_500);
+        ShardKey longer = ShardKey.parse(BsonDocument.parse("{k: 1, j: 1}"));
+        Generation generation = new Generation(ids.objectId(), store.tick());
+        store.failAfterCommits(2);
+
+        assertThatThrownBy(() -> changes.refine(THINGS, new UUID(1, 1), longer, generation))
+                .hasMessageContaining("stepped down");
+        ClusterCatalog next = catalog();
+        assertThat(next.table(THINGS).orElseThrow().chunks()).isEqualTo(table().chunks());
+        assertThat(table().key()).isEqualTo(longer);
+
+        new CollectionChanges(next).refine(THINGS, new UUID(1, 1), longer, generation);
+        assertThat(store.find(ClusterCatalog.CHUNKS, new BsonDocument()))
+                .hasSize(2_500)
+                .allMatch(chunk -> chunk.getDocument("min").size() == 2
+                        && chunk.getDocument("max").size() == 2);
+    }
+
+    @Test
     void mergingAllChunksDividesALongRun() {
         splitInto(ChunkSplits.MAX_POINTS);
         splits.split(THINGS, Optional.empty(), List.of(at(10_000), at(10_001)));

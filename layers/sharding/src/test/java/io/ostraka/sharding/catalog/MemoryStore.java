@@ -1,6 +1,7 @@
 package io.ostraka.sharding.catalog;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.node.change.Change;
 import java.util.ArrayList;
@@ -18,6 +19,12 @@ public final class MemoryStore implements CatalogStore {
     private final Map<String, Map<BsonValue, BsonDocument>> collections = new LinkedHashMap<>();
     private final Map<String, Integer> scans = new HashMap<>();
     private int time;
+    private long commitsUntilFailure = -1;
+
+    /** Makes one commit fail, after a number of successful ones. */
+    synchronized void failAfterCommits(int successful) {
+        commitsUntilFailure = successful;
+    }
 
     /** Returns how often a collection was read in full. */
     synchronized int scans(String collection) {
@@ -45,6 +52,9 @@ public final class MemoryStore implements CatalogStore {
 
     @Override
     public synchronized void commit(List<Change> changes) {
+        if (commitsUntilFailure-- == 0) {
+            throw ErrorCode.NOT_WRITABLE_PRIMARY.because("The primary stepped down");
+        }
         for (Change change : changes) {
             switch (change) {
                 case Change.Put(var name, var document) ->
