@@ -47,6 +47,7 @@ public final class HttpEndpoint implements AutoCloseable {
     private final HttpServer server;
     private final HttpLogins logins;
     private final Metrics metrics;
+    private final SharedResponses polls;
     private final RequestLimit requests = new RequestLimit(MAX_CONCURRENT_REQUESTS);
     private final ExecutorService threads = Executors.newThreadPerTaskExecutor(
             Thread.ofVirtual().name("http-", 0).factory());
@@ -63,6 +64,7 @@ public final class HttpEndpoint implements AutoCloseable {
             secure.setHttpsConfigurator(RotatingTls.configurator(settings.tls().orElseThrow()));
         }
         logins = new HttpLogins(settings, clock);
+        polls = new SharedResponses(clock);
         metrics = new Metrics(processes);
         server.setExecutor(threads);
         server.createContext("/", exchange -> {
@@ -111,10 +113,7 @@ public final class HttpEndpoint implements AutoCloseable {
                             .map(reason -> Response.text(503, reason))
                             .orElseGet(() -> Response.text(200, "ready"));
                 default ->
-                    logins.asUser(
-                            exchange,
-                            first.dispatcher(),
-                            user -> requests.run(() -> serve(exchange.getRequestURI(), first, user)));
+                    logins.asUser(exchange, first.dispatcher(), (user, login) -> serve(exchange, first, user, login));
             };
         } catch (CommandException error) {
             return Response.of(error);
@@ -122,6 +121,13 @@ public final class HttpEndpoint implements AutoCloseable {
             LogEvent.log(LOG.atError(), 20_000_482, "The HTTP request for {path} failed", path, bug);
             return Response.text(500, "Internal error. See the server's log.");
         }
+    }
+
+    private Response serve(HttpExchange exchange, MonitoredProcess process, LocalConnection user, String login) {
+        Supplier<Response> request = () -> requests.run(() -> serve(exchange.getRequestURI(), process, user));
+        return SharedResponses.ACCEPTED.equals(exchange.getRequestHeaders().getFirst("Cache-Control"))
+                ? polls.get(login + " " + exchange.getRequestURI(), request)
+                : request.get();
     }
 
     private Response serve(URI uri, MonitoredProcess process, LocalConnection user) {

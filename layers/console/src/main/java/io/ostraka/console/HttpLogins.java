@@ -23,7 +23,7 @@ import java.util.HexFormat;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.function.BiFunction;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -51,8 +51,9 @@ final class HttpLogins {
         this.clock = clock;
     }
 
-    /** Runs a request as its user, or throws AuthenticationFailed. */
-    Response asUser(HttpExchange exchange, Dispatcher dispatcher, Function<LocalConnection, Response> request) {
+    /** Runs a request as its user, or throws AuthenticationFailed. Its second argument identifies the verified credentials. */
+    Response asUser(
+            HttpExchange exchange, Dispatcher dispatcher, BiFunction<LocalConnection, String, Response> request) {
         InetAddress remote = exchange.getRemoteAddress().getAddress();
         InetAddress local = exchange.getLocalAddress().getAddress();
         Connection state = new Connection(Optional.of(remote), Optional.of(local));
@@ -67,7 +68,7 @@ final class HttpLogins {
                         false,
                         state));
         if (!settings.authorization()) {
-            return request.apply(fresh);
+            return request.apply(fresh, "");
         }
         if (exchange instanceof HttpsExchange secure) {
             settings.tls()
@@ -75,24 +76,25 @@ final class HttpLogins {
                     .ifPresent(state::setCertificateSubject);
         }
         String header = Objects.requireNonNullElse(exchange.getRequestHeaders().getFirst("Authorization"), "");
-        String fingerprint = HexFormat.of()
-                .formatHex(Scram.SHA_256.hmac(
-                        fingerprintKey,
-                        String.join(
-                                "\n",
-                                remote.getHostAddress(),
-                                local.getHostAddress(),
-                                state.certificateSubject().orElse(""),
-                                header)));
+        String fingerprint = fingerprint(
+                remote.getHostAddress(),
+                local.getHostAddress(),
+                state.certificateSubject().orElse(""),
+                header);
         Session session = take(fingerprint).orElseGet(() -> {
             logIn(fresh, header);
             return new Session(fingerprint, fresh, Deadline.in(clock, REUSE_MILLIS));
         });
         try {
-            return request.apply(session.connection());
+            return request.apply(
+                    session.connection(), fingerprint(state.certificateSubject().orElse(""), header));
         } finally {
             release(session);
         }
+    }
+
+    private String fingerprint(String... parts) {
+        return HexFormat.of().formatHex(Scram.SHA_256.hmac(fingerprintKey, String.join("\n", parts)));
     }
 
     private void logIn(LocalConnection connection, String header) {

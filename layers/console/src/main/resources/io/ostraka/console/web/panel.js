@@ -4,7 +4,8 @@ import { element } from "./view.js";
 export async function run(name, parameters = {}) {
   // The page's address may hold credentials, which fetch rejects.
   const url = new URL(`api/${name}?${new URLSearchParams(parameters)}`, location.origin + location.pathname);
-  const response = await fetch(url).catch(() => {
+  // The header lets the router answer all tabs with one recent reply.
+  const response = await fetch(url, { headers: { "Cache-Control": "max-age=3" } }).catch(() => {
     throw new Error("The router is unreachable.");
   });
   if (!response.ok) throw new Error(await response.text());

@@ -4,6 +4,8 @@ import io.ostraka.command.request.cluster.FindChunksRequest;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Collections;
@@ -13,6 +15,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.WeakHashMap;
 import java.util.function.IntFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -22,14 +25,37 @@ import org.jspecify.annotations.NullMarked;
 /** A collection's chunks by position. Routing tables hold only encoded bounds, so the few that are shown are fetched. */
 @NullMarked
 final class ChunkIndex {
+    /** Takes eight bytes for each chunk. It must not refer to its table. */
+    private record Positions(List<byte[]> lowerBounds, List<ShardId> owners) {
+        static Positions of(RoutingTable table) {
+            Positions positions = new Positions(new ArrayList<>(table.size()), new ArrayList<>(table.size()));
+            byte[] end = table.key().highest();
+            for (byte[] next = table.key().lowest(); !Arrays.equals(next, end); ) {
+                Chunk chunk = table.chunkOf(next);
+                positions.lowerBounds.add(next);
+                positions.owners.add(chunk.owner());
+                next = chunk.range().max();
+            }
+            return positions;
+        }
+    }
+
+    /** Lets the polls of an unchanged table share its positions, which are collected with it. */
+    private static final Map<RoutingTable, Positions> KNOWN = Collections.synchronizedMap(new WeakHashMap<>());
+
     final RoutingTable table;
-    final List<Chunk> chunks;
     private final List<byte[]> lowerBounds;
+    private final List<ShardId> owners;
 
     ChunkIndex(RoutingTable table) {
         this.table = table;
-        chunks = table.chunks();
-        lowerBounds = chunks.stream().map(chunk -> chunk.range().min()).toList();
+        Positions positions = KNOWN.computeIfAbsent(table, Positions::of);
+        lowerBounds = positions.lowerBounds();
+        owners = positions.owners();
+    }
+
+    Chunk chunk(int position) {
+        return table.chunkOf(lowerBounds.get(position));
     }
 
     /** Returns the position of the last bound that is not above the key. */
@@ -44,7 +70,7 @@ final class ChunkIndex {
 
     /** Returns the first position of each of at most {@code limit} equal groups, followed by the number of chunks. */
     List<Integer> groups(int limit) {
-        return groups(0, chunks.size(), limit);
+        return groups(0, lowerBounds.size(), limit);
     }
 
     static List<Integer> groups(int from, int to, int limit) {
@@ -58,7 +84,7 @@ final class ChunkIndex {
     Map<String, Long> owners(int from, int to) {
         Map<String, long[]> counts = new HashMap<>();
         for (int i = from; i < to; i++) {
-            counts.computeIfAbsent(chunks.get(i).owner().name(), _ -> new long[1])[0]++;
+            counts.computeIfAbsent(owners.get(i).name(), _ -> new long[1])[0]++;
         }
         Map<String, Long> sorted = new TreeMap<>();
         counts.forEach((shard, count) -> sorted.put(shard, count[0]));
@@ -68,10 +94,10 @@ final class ChunkIndex {
     /** Fetches the lower bounds at these positions. Throws ConflictingOperationInProgress if a chunk has changed. */
     IntFunction<BsonDocument> fetchBounds(Collection<Integer> positions, ClusterProbe probe) {
         Map<Integer, BsonDocument> bounds =
-                new HashMap<>(Map.of(chunks.size(), table.key().bounds().max()));
+                new HashMap<>(Map.of(lowerBounds.size(), table.key().bounds().max()));
         Set<Long> versions = positions.stream()
-                .filter(position -> position < chunks.size())
-                .map(position -> chunks.get(position).version())
+                .filter(position -> position < lowerBounds.size())
+                .map(position -> chunk(position).version())
                 .collect(Collectors.toSet());
         for (BsonDocument chunk : probe.chunks(new FindChunksRequest(table.namespace(), versions))) {
             BsonDocument min = chunk.getDocument("min");

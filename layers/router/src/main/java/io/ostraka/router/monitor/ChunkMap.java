@@ -144,8 +144,6 @@ final class ChunkMap {
                 .append("position", first)
                 .append(
                         "chunks",
-                        last
-                                - first
-                                + (Arrays.equals(index.chunks.get(last).range().min(), end) ? 0 : 1));
+                        last - first + (Arrays.equals(index.chunk(last).range().min(), end) ? 0 : 1));
     }
 }

@@ -91,7 +91,7 @@ final class HeatMap {
     Document build() {
         int first = index.positionOf(selected.min());
         int last = index.positionOf(selected.max());
-        int end = Arrays.equals(index.chunks.get(last).range().min(), selected.max()) ? last : last + 1;
+        int end = Arrays.equals(index.chunk(last).range().min(), selected.max()) ? last : last + 1;
         List<Integer> starts = ChunkIndex.groups(first, end, MAX_ROWS);
         Set<Integer> shown = new HashSet<>(starts);
         var hottestReads = hottestChunks(false);
@@ -106,7 +106,7 @@ final class HeatMap {
             distinct.remove(selected.min());
         }
         for (int i = 0; i + 1 < starts.size(); i++) {
-            KeyRange keys = index.chunks.get(starts.get(i)).range();
+            KeyRange keys = index.chunk(starts.get(i)).range();
             addRows(
                     starts.get(i),
                     starts.get(i + 1),
@@ -171,9 +171,7 @@ final class HeatMap {
                 .toList();
         List<Document> chunks = hottest.stream()
                 .map(chunk -> range(bound.apply(chunk.getKey()), bound.apply(chunk.getKey() + 1))
-                        .append(
-                                "shard",
-                                index.chunks.get(chunk.getKey()).owner().name())
+                        .append("shard", index.chunk(chunk.getKey()).owner().name())
                         .append("share", chunk.getValue()))
                 .toList();
         return new Document("documents", Math.round(ofKind.count()))

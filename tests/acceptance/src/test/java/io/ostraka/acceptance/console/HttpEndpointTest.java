@@ -15,7 +15,10 @@ import java.net.Socket;
 import java.net.URI;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
+import java.util.Base64;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import org.bson.Document;
@@ -79,6 +82,20 @@ class HttpEndpointTest {
     })
     void requestsHaveTheirUsersPrivileges(String credentials, String path, int status) {
         assertThat(console.http.statusAs(credentials, path)).isEqualTo(status);
+    }
+
+    @Test
+    void pollsShareAResponseOnlyWithTheSameUser() {
+        Map<String, Integer> statuses = new LinkedHashMap<>();
+        for (String credentials : List.of("root:secret", "d/app:p", "root:wrong")) {
+            String basic = "Basic " + Base64.getEncoder().encodeToString(credentials.getBytes(StandardCharsets.UTF_8));
+            statuses.put(
+                    credentials,
+                    console.http
+                            .get("api/clusterOperations", "Authorization", basic, "Cache-Control", "max-age=3")
+                            .statusCode());
+        }
+        assertThat(statuses.values()).containsExactly(200, 403, 401);
     }
 
     @Test
