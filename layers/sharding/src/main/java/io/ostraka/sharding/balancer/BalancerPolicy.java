@@ -3,11 +3,10 @@ package io.ostraka.sharding.balancer;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
-import java.nio.ByteBuffer;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -26,6 +25,9 @@ import java.util.stream.Stream;
 public final class BalancerPolicy {
     /** The tolerated size difference, in chunks, while a collection has ranges that moved for their load. */
     private static final int LOADED_GAP_CHUNKS = 3;
+
+    /** How many movable chunks of a donor are examined for one that adjoins a chunk of the recipient. */
+    private static final int MAX_CANDIDATES = 256;
 
     /** Why a chunk should move, in the order in which reasons count. */
     public enum Reason {
@@ -73,7 +75,7 @@ public final class BalancerPolicy {
 
         private final ClusterState state;
         private final ClusterState.Collection collection;
-        private final Map<Optional<String>, Map<ShardId, List<Chunk>>> chunks = new HashMap<>();
+        private final ZoneChunks chunks;
         private final Set<ShardId> donors;
         private final Set<ShardId> recipients;
 
@@ -87,15 +89,14 @@ public final class BalancerPolicy {
             this.collection = collection;
             this.donors = round.donors;
             this.recipients = round.recipients;
-            for (Chunk chunk : collection.table().chunks()) {
-                chunks.computeIfAbsent(collection.zoneOf(chunk.range()), _ -> new HashMap<>())
-                        .computeIfAbsent(chunk.owner(), _ -> new ArrayList<>())
-                        .add(chunk);
-            }
+            chunks = round.chunks(collection);
         }
 
-        private List<Chunk> of(Optional<String> zone, ShardId shard) {
-            return chunks.getOrDefault(zone, Map.of()).getOrDefault(shard, List.of());
+        /** Returns a shard's chunks of a zone in key order, without those that are migrating. */
+        private Stream<Chunk> of(Optional<String> zone, ShardId shard) {
+            return chunks.lowerBounds(zone, shard).stream()
+                    .map(collection.table()::chunkOf)
+                    .filter(chunk -> !round.running.overlaps(collection.uuid(), chunk.range()));
         }
 
         private long bytes(ShardId shard) {
@@ -105,7 +106,7 @@ public final class BalancerPolicy {
         /** Bytes of a zone's chunks on a shard: of what the shard holds, by the share of chunks. */
         private long bytes(Optional<String> zone, ShardId shard) {
             int all = collection.table().chunksOf(shard);
-            return all == 0 ? 0 : bytes(shard) / all * of(zone, shard).size();
+            return all == 0 ? 0 : bytes(shard) / all * chunks.count(zone, shard);
         }
 
         private Stream<ClusterState.Shard> available(Optional<String> zone) {
@@ -187,38 +188,33 @@ public final class BalancerPolicy {
                             bytes(to)));
         }
 
-        Optional<Move> next(Reason reason) {
-            for (Optional<String> zone : collection.groups()) {
-                Optional<Move> move = switch (reason) {
-                    case DRAINING -> leave(zone, reason, ClusterState.Shard::draining);
-                    case ZONE -> leave(zone, reason, shard -> !shard.draining() && !shard.accepts(zone));
-                    case IMBALANCE -> even(zone);
-                    case LOAD, COOLED -> Optional.empty();
-                };
-                if (move.isPresent()) {
-                    return move;
-                }
-            }
-            return Optional.empty();
+        Optional<Move> next(Optional<String> zone, Reason reason) {
+            return switch (reason) {
+                case DRAINING -> leave(zone, reason, ClusterState.Shard::draining);
+                case ZONE -> leave(zone, reason, shard -> !shard.draining() && !shard.accepts(zone));
+                case IMBALANCE -> even(zone);
+                case LOAD, COOLED -> Optional.empty();
+            };
         }
 
         private boolean nobodyTakes(Optional<String> zone) {
-            return state.shards().stream().noneMatch(shard -> shard.accepts(zone));
+            return Stream.concat(state.shards().stream(), state.absent().stream())
+                    .noneMatch(shard -> shard.accepts(zone));
         }
 
         /** A chunk of a zone that is on a shard where it must not stay. */
         private Optional<Move> leave(Optional<String> zone, Reason reason, Predicate<ClusterState.Shard> wrong) {
-            // Better outside its zone than for ever where it must not stay.
-            boolean anywhere = reason == Reason.DRAINING && nobodyTakes(zone);
-            Optional<ShardId> to = least(anywhere ? Optional.empty() : zone);
-            if (to.isEmpty()) {
-                return Optional.empty();
+            for (ClusterState.Shard shard : state.shards()) {
+                if (wrong.test(shard) && !donors.contains(shard.id()) && chunks.count(zone, shard.id()) > 0) {
+                    Optional<Chunk> chunk = of(zone, shard.id()).findFirst();
+                    if (chunk.isPresent()) {
+                        // Better outside its zone than for ever where it must not stay.
+                        boolean anywhere = reason == Reason.DRAINING && nobodyTakes(zone);
+                        return least(anywhere ? Optional.empty() : zone).map(to -> move(chunk.get(), to, reason));
+                    }
+                }
             }
-            return state.shards().stream()
-                    .filter(shard -> wrong.test(shard) && !donors.contains(shard.id()))
-                    .flatMap(shard -> of(zone, shard.id()).stream())
-                    .findFirst()
-                    .map(chunk -> move(chunk, to.get(), reason));
+            return Optional.empty();
         }
 
         private Optional<Move> even(Optional<String> zone) {
@@ -230,7 +226,7 @@ public final class BalancerPolicy {
             List<ShardId> fullest = state.shards().stream()
                     .filter(shard -> shard.accepts(zone) && !donors.contains(shard.id()))
                     .map(ClusterState.Shard::id)
-                    .filter(id -> of(zone, id).size() > 1)
+                    .filter(id -> chunks.count(zone, id) > 1)
                     .sorted(Comparator.comparingLong((ShardId id) -> -bytes(zone, id))
                             .thenComparing(Comparator.naturalOrder()))
                     .toList();
@@ -238,7 +234,7 @@ public final class BalancerPolicy {
                 // A chunk's size is not known. A move shifts the donor's mean on average.
                 long minGap = Math.max(
                         collection.chunkBytes() * (placed.isEmpty() ? 1 : LOADED_GAP_CHUNKS),
-                        bytes(zone, from) / of(zone, from).size());
+                        bytes(zone, from) / chunks.count(zone, from));
                 Optional<Move> move = emptiest.stream()
                         .takeWhile(to -> bytes(zone, from) - bytes(zone, to) > minGap)
                         .filter(to -> bytes(zone, from) - bytes(zone, to) - shedBytes.getOrDefault(to, 0L)
@@ -260,26 +256,28 @@ public final class BalancerPolicy {
         private Optional<Chunk> pick(Optional<String> zone, ShardId from, ShardId to) {
             // A range that moved for its load may be cold only for the night. It stays unless sizes are far apart.
             boolean farApart = bytes(zone, from) > 2 * bytes(zone, to);
-            List<Chunk> movable = of(zone, from).stream()
-                    .filter(chunk -> farApart || !isPlaced(chunk))
-                    .filter(chunk -> !collection.jumbo().contains(chunk.range())
-                            && round.ledger.canAbsorb(to, collection, chunk.range()))
-                    .toList();
-            List<Chunk> cold = movable.stream()
-                    .filter(chunk -> !isPlaced(chunk) && !round.ledger.isWarm(collection.uuid(), chunk.range()))
-                    .toList();
-            List<Chunk> candidates = cold.isEmpty() ? movable : cold;
-            Set<ByteBuffer> edges = new HashSet<>();
-            for (Chunk chunk : of(zone, to)) {
-                edges.add(ByteBuffer.wrap(chunk.range().min()));
-                edges.add(ByteBuffer.wrap(chunk.range().max()));
-            }
+            Predicate<Chunk> movable = chunk -> (farApart || !isPlaced(chunk))
+                    && !collection.jumbo().contains(chunk.range())
+                    && round.ledger.canAbsorb(to, collection, chunk.range());
+            Predicate<Chunk> cold = chunk -> !isPlaced(chunk) && !round.ledger.isWarm(collection.uuid(), chunk.range());
+            return pick(zone, from, to, cold.and(movable)).or(() -> pick(zone, from, to, movable));
+        }
+
+        private Optional<Chunk> pick(Optional<String> zone, ShardId from, ShardId to, Predicate<Chunk> eligible) {
+            List<Chunk> candidates =
+                    of(zone, from).filter(eligible).limit(MAX_CANDIDATES).toList();
             return candidates.stream()
-                    .filter(chunk -> edges.contains(
-                                    ByteBuffer.wrap(chunk.range().min()))
-                            || edges.contains(ByteBuffer.wrap(chunk.range().max())))
+                    .filter(chunk -> adjoins(chunk.range(), zone, to))
                     .findFirst()
                     .or(() -> candidates.stream().findFirst());
+        }
+
+        private boolean adjoins(KeyRange range, Optional<String> zone, ShardId shard) {
+            return chunks.startsAt(zone, shard, range.max())
+                    || chunks.before(zone, shard, range.min())
+                            .filter(min -> Arrays.equals(
+                                    collection.table().chunkOf(min).range().max(), range.min()))
+                            .isPresent();
         }
     }
 
@@ -292,12 +290,17 @@ public final class BalancerPolicy {
 
     /** Estimates the bytes of a collection that have yet to move for drains, zones and size. */
     public static long bytesToMove(ClusterState state, ClusterState.Collection collection) {
-        return new Look(new Round(state, ClusterLoad.NONE), collection).excessBytes();
+        return new Look(new Round(state, ClusterLoad.NONE, RunningMigrations.NONE), collection).excessBytes();
+    }
+
+    /** Plans a round while no migration is running. */
+    public static Plan plan(ClusterState state, ClusterLoad load) {
+        return plan(state, load, RunningMigrations.NONE);
     }
 
     /** Plans a round in passes. In each pass, a shard donates at most one range and receives at most one. */
-    public static Plan plan(ClusterState state, ClusterLoad load) {
-        Round round = new Round(state, load);
+    public static Plan plan(ClusterState state, ClusterLoad load, RunningMigrations running) {
+        Round round = new Round(state, load, running);
         do {
             List<Look> looks = round.state.collections().stream()
                     .filter(ClusterState.Collection::mayLeave)
@@ -317,14 +320,18 @@ public final class BalancerPolicy {
     private static void addMoves(Round round, List<Look> looks, Reason reason) {
         for (Look look : looks) {
             if (reason == Reason.DRAINING || look.collection.mayMove()) {
-                Optional<Move> move;
-                while ((move = look.next(reason)).isPresent()) {
-                    if (round.isFirstPass() || round.hasRoomFor(move.get())) {
-                        round.add(move.get());
-                    } else {
-                        round.recipients.add(move.get().to());
-                    }
-                }
+                look.collection.groups().forEach(zone -> addMoves(round, look, zone, reason));
+            }
+        }
+    }
+
+    private static void addMoves(Round round, Look look, Optional<String> zone, Reason reason) {
+        Optional<Move> move;
+        while ((move = look.next(zone, reason)).isPresent()) {
+            if (round.isFirstPass() || round.hasRoomFor(move.get())) {
+                round.add(move.get());
+            } else {
+                round.recipients.add(move.get().to());
             }
         }
     }
@@ -356,11 +363,15 @@ public final class BalancerPolicy {
 
     /** Returns a collection's most urgent move, if any, and its hot spots. Only load requires balancing to be enabled. */
     public static Plan status(ClusterState state, ClusterLoad load, ClusterState.Collection collection) {
-        Round round = new Round(state, load.forReport(load.history().relieving()));
+        Round round = new Round(state, load.forReport(load.history().relieving()), RunningMigrations.NONE);
         Look look = new Look(round, collection);
         List<Move> moves = new ArrayList<>();
+        Set<Optional<String>> zones = collection.groups();
         for (Reason reason : Reason.values()) {
-            look.next(reason).ifPresent(moves::add);
+            zones.stream()
+                    .flatMap(zone -> look.next(zone, reason).stream())
+                    .findFirst()
+                    .ifPresent(moves::add);
         }
         new LoadRule(round).plan();
         moves.addAll(round.moves);

@@ -6,6 +6,8 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashSet;
 import java.util.List;
@@ -17,10 +19,11 @@ import java.util.UUID;
 /**
  * What the balancer looks at.
  *
- * @param shards all shards
+ * @param shards the shards that reported their sizes
  * @param collections the sharded collections
+ * @param absent the other shards, which neither donate nor receive chunks
  */
-public record ClusterState(List<Shard> shards, List<Collection> collections) {
+public record ClusterState(List<Shard> shards, List<Collection> collections, List<Shard> absent) {
     /**
      * One shard.
      *
@@ -68,7 +71,7 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
             Set<KeyRange> jumbo,
             List<Zone> zones) {
         public Collection {
-            zones = List.copyOf(zones);
+            zones = zones.stream().sorted(Comparator.comparing(Zone::range)).toList();
         }
 
         public UUID uuid() {
@@ -100,10 +103,11 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
 
         /** The zone of a chunk: the one that holds all of it. A chunk across an edge is in none until it is split there. */
         Optional<String> zoneOf(KeyRange chunk) {
-            return zones.stream()
-                    .filter(zone -> zone.range().covers(chunk))
-                    .map(Zone::name)
-                    .findFirst();
+            int found = Collections.binarySearch(zones, new Zone(chunk, ""), Comparator.comparing(Zone::range));
+            int position = found >= 0 ? found : -found - 2;
+            return position >= 0 && zones.get(position).range().covers(chunk)
+                    ? Optional.of(zones.get(position).name())
+                    : Optional.empty();
         }
 
         /** The zones there are, and none. */
@@ -118,6 +122,11 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
     public ClusterState {
         shards = List.copyOf(shards);
         collections = List.copyOf(collections);
+        absent = List.copyOf(absent);
+    }
+
+    public ClusterState(List<Shard> shards, List<Collection> collections) {
+        this(shards, collections, List.of());
     }
 
     Optional<Collection> collection(UUID uuid) {
@@ -129,6 +138,7 @@ public record ClusterState(List<Shard> shards, List<Collection> collections) {
                 shards,
                 collections.stream()
                         .map(each -> each.uuid().equals(move.collection().uuid()) ? each.after(move) : each)
-                        .toList());
+                        .toList(),
+                absent);
     }
 }

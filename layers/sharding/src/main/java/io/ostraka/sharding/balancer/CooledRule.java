@@ -13,7 +13,10 @@ final class CooledRule {
     private CooledRule() {}
 
     static void plan(Round round) {
-        if (!round.moves.isEmpty() || !round.load.unsampled().isEmpty()) {
+        if (!round.moves.isEmpty()
+                || !round.donors.isEmpty()
+                || !round.state.absent().isEmpty()
+                || !round.load.unsampled().isEmpty()) {
             return;
         }
         round.load.history().cooled().stream()

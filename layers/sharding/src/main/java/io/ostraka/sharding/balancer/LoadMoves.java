@@ -11,6 +11,8 @@ import java.util.Map;
 import java.util.SequencedMap;
 import java.util.Set;
 import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Remembers the ranges that moved for their load, and when each was last warm. Thread-safe. */
@@ -60,6 +62,17 @@ public final class LoadMoves {
                 }
             }
         }
+        addAll(moves, nowMillis);
+    }
+
+    /** Records the moves that were committed after their round had ended. */
+    public synchronized void recordLate(List<BalancerPolicy.Move> moves, long nowMillis) {
+        relieving = Stream.concat(relieving.stream(), BalancerPolicy.relieved(moves).stream())
+                .collect(Collectors.toUnmodifiableSet());
+        addAll(moves, nowMillis);
+    }
+
+    private void addAll(List<BalancerPolicy.Move> moves, long nowMillis) {
         moves.stream()
                 .filter(move -> move.reason() == BalancerPolicy.Reason.LOAD)
                 .forEach(move -> add(move, nowMillis));

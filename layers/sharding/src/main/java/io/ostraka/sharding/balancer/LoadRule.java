@@ -92,7 +92,9 @@ final class LoadRule {
         }
         Optional<Measured> best = chunks.stream()
                 .filter(each -> isOverloaded(shard, zone(each))
-                        && !each.collection().jumbo().contains(each.chunk().range()))
+                        && !each.collection().jumbo().contains(each.chunk().range())
+                        && !round.running.overlaps(
+                                each.collection().uuid(), each.chunk().range()))
                 .flatMap(each -> recipient(each).stream().flatMap(to -> candidates(each, to)))
                 .sorted(Comparator.comparingDouble(Candidate::gain).reversed())
                 .limit(MAX_MEASURED)

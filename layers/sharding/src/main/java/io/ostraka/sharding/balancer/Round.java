@@ -7,6 +7,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -17,6 +18,7 @@ final class Round {
     ClusterState state;
 
     final ClusterLoad load;
+    final RunningMigrations running;
     final LoadLedger ledger;
     final List<BalancerPolicy.Move> moves = new ArrayList<>();
     final List<HotSpot> hotSpots = new ArrayList<>();
@@ -28,15 +30,23 @@ final class Round {
 
     private final Map<ShardId, Long> totalBytes = new HashMap<>();
     private final Map<ShardId, List<BalancerPolicy.Move>> earlierMoves = new HashMap<>();
+    private final Map<UUID, ZoneChunks> chunks = new HashMap<>();
     private int passStart;
 
-    Round(ClusterState state, ClusterLoad load) {
+    Round(ClusterState state, ClusterLoad load, RunningMigrations running) {
+        this.running = running;
+        donors.addAll(running.donors());
+        recipients.addAll(running.recipients());
         this.state = state;
         this.load = load;
         ledger = new LoadLedger(state, load);
         state.collections()
                 .forEach(collection ->
                         collection.bytes().forEach((shard, bytes) -> totalBytes.merge(shard, bytes, Long::sum)));
+    }
+
+    ZoneChunks chunks(ClusterState.Collection collection) {
+        return chunks.computeIfAbsent(collection.uuid(), _ -> new ZoneChunks(collection));
     }
 
     long totalBytes(ShardId shard) {
@@ -65,6 +75,7 @@ final class Round {
             return false;
         }
         for (BalancerPolicy.Move move : added) {
+            chunks(move.collection()).apply(move);
             state = state.after(move);
             totalBytes.merge(move.to(), move.bytes(), Long::sum);
             earlierMoves.computeIfAbsent(move.from(), _ -> new ArrayList<>()).add(move);
@@ -73,6 +84,8 @@ final class Round {
         passStart = moves.size();
         donors.clear();
         recipients.clear();
+        donors.addAll(running.donors());
+        recipients.addAll(running.recipients());
         for (BalancerPolicy.Move move : moves) {
             donors.add(move.to());
             recipients.add(move.from());

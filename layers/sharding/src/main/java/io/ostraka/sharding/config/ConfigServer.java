@@ -35,6 +35,7 @@ import io.ostraka.sharding.config.chunks.ChunkCommands;
 import io.ostraka.sharding.config.chunks.ChunkCommitCommands;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.ChunkQueries;
+import io.ostraka.sharding.config.chunks.ShardSizes;
 import io.ostraka.sharding.config.collections.ChangeCollectionCommand;
 import io.ostraka.sharding.config.collections.ClusterRename;
 import io.ostraka.sharding.config.collections.CollectionDdlCommands;
@@ -173,15 +174,25 @@ public final class ConfigServer implements AutoCloseable {
                 parts.ids());
         foreign = new ForeignShards(services);
         zones = new Zones(parts.store(), services.splits());
+        ShardSizes sizes = new ShardSizes(catalog, shards, parts.clock(), this::execute);
         moves = new ChunkMigrations(
-                catalog, plans, runner, services.splits(), zones, services.settings(), driver, shards, parts.clock());
+                catalog,
+                plans,
+                runner,
+                services.splits(),
+                zones,
+                services.settings(),
+                driver,
+                shards,
+                sizes,
+                parts.clock());
         ClusterRename rename =
                 new ClusterRename(catalog, parts.store(), lookup, tracker, driver, parts.ids(), untilClosed);
         collectionDdl =
                 new CollectionDdlCommands(catalog, parts.store(), changes, lookup, drops, rename, driver, untilClosed);
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
 
-        merger = new AutoMerger(services, zones, parts.balancer());
+        merger = new AutoMerger(services, zones, sizes, parts.balancer());
         indexLooks = new IndexConsistencyChecker(services);
         globalIndexes = new GlobalIndexService(services, parts.indexWorkers(), untilClosed);
         leases = new TemporaryCollectionLeases(services);
@@ -334,7 +345,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(collectionDdl.all());
         all.add(leases.command());
         all.add(shards.command());
-        MigrationBlockers blockers = new MigrationBlockers(services, moves, balancer, this::execute);
+        MigrationBlockers blockers = new MigrationBlockers(services, moves, balancer);
         all.addAll(new BalancerCommands(services, balancer, moves, loads, blockers).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());

@@ -110,16 +110,14 @@ class ConfigServersAwayTest {
         try (ClusterByHand cluster = new ClusterByHand(folder, 1)) {
             cluster.shard("going", 1);
             cluster.shard("stopped", 1);
-            cluster.shard("staying", 1);
             try (MongoClient client = cluster.client()) {
                 Admin admin = new Admin(client);
                 admin.run("{enableSharding: 'held', primaryShard: 'going'}");
                 admin.run("{shardCollection: 'held.things', key: {k: 1}}");
                 cluster.stop("stopped");
                 assertThat(admin.run("{removeShard: 'going'}").get("state")).isEqualTo("started");
-                Awaiting.await(() -> admin.run("{removeShard: 'going'}")
-                        .getString("note")
-                        .matches("(?s).*(The balancer cannot continue|A migration from going is waiting): .*"));
+                Awaiting.await(() ->
+                        admin.run("{removeShard: 'going'}").getString("note").contains("Shard stopped did not reply"));
             }
         }
     }

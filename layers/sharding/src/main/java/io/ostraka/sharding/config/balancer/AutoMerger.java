@@ -6,6 +6,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.balancer.MergePolicy;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.config.chunks.ShardSizes;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
@@ -37,9 +38,11 @@ public final class AutoMerger {
 
     private final ConfigServices services;
     private final Zones zones;
+    private final ShardSizes sizes;
     private final Balancer.Limits limits;
 
-    public AutoMerger(ConfigServices services, Zones zones, Balancer.Limits limits) {
+    public AutoMerger(ConfigServices services, Zones zones, ShardSizes sizes, Balancer.Limits limits) {
+        this.sizes = sizes;
         this.services = services;
         this.zones = zones;
         this.limits = limits;
@@ -50,30 +53,32 @@ public final class AutoMerger {
         boolean on = services.settings().automerge()
                 && services.settings().balancerOn()
                 && services.settings().inWindow(services.clock().wallMillis());
-        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-            operation.checkAlive();
-            if (on && row.mayMerge() && row.mayBalance() && !row.isUnsplittable()) {
-                merge(row);
-            }
+        List<CollectionRow> rows = services.catalog().collections(Optional.empty()).stream()
+                .filter(row -> row.mayMerge() && row.mayBalance() && !row.isUnsplittable())
+                .toList();
+        if (!on || rows.isEmpty()) {
+            return;
         }
-    }
-
-    private void merge(CollectionRow row) {
-        merge(row, limits.settled(), row.mergesEmpty());
+        Set<ShardId> absent = sizes.askAll().absent().keySet();
+        for (CollectionRow row : rows) {
+            operation.checkAlive();
+            merge(row, limits.settled(), row.mergesEmpty(), absent);
+        }
     }
 
     /** Merges also what came a moment ago, and what is empty. */
     void mergeAll(CollectionRow row) {
-        merge(row, Duration.ZERO, true);
+        merge(row, Duration.ZERO, true, Set.of());
     }
 
-    private void merge(CollectionRow row, Duration since, boolean empty) {
+    private void merge(CollectionRow row, Duration since, boolean empty, Set<ShardId> absent) {
         Set<ByteBuffer> edges = zones.edges(row);
         long settled = (services.clock().wallMillis() - since.toMillis()) / 1_000;
         List<ChunkRow> neighbours = new ArrayList<>();
         for (ChunkRow chunk : services.catalog().chunks(row.namespace())) {
-            boolean stays =
-                    chunk.jumbo() || Integer.toUnsignedLong(chunk.since().getTime()) > settled;
+            boolean stays = chunk.jumbo()
+                    || absent.contains(chunk.shard())
+                    || Integer.toUnsignedLong(chunk.since().getTime()) > settled;
             boolean joins = !neighbours.isEmpty()
                     && neighbours.size() < ASKED
                     && chunk.shard().equals(neighbours.getFirst().shard())

@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterLoad;
@@ -17,11 +18,13 @@ import io.ostraka.sharding.balancer.LoadLedger;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.chunks.ShardSizes;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -112,7 +115,8 @@ public final class BalancerCommands {
 
     private BsonDocument collectionStatus(StatusRequest request, Operation operation) {
         Namespace namespace = request.namespace();
-        ClusterState state = moves.clusterState();
+        ShardSizes.Survey survey = moves.sizes().askAll();
+        ClusterState state = moves.clusterState(survey);
         ClusterState.Collection collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst()
@@ -120,13 +124,15 @@ public final class BalancerCommands {
         Optional<CollectionRow> row = services.catalog().collection(namespace);
         ClusterLoad load = loads.load(state, request.dryRun() ? Set.of(collection.uuid()) : Set.of());
         BalancerPolicy.Plan status = BalancerPolicy.status(state, load, collection);
-        List<MigrationBlocker> found = blockers.ofCollection(namespace);
+        List<MigrationBlocker> found = blockers.ofCollection(namespace, survey);
         boolean defragmenting = row.flatMap(CollectionRow::defragmentation).isPresent();
         BsonDocument reply = new BsonDocument(
                         "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
                 .append(
                         "balancerCompliant",
-                        BsonBoolean.valueOf(!defragmenting && status.moves().isEmpty()));
+                        BsonBoolean.valueOf(!defragmenting
+                                && status.moves().isEmpty()
+                                && state.absent().isEmpty()));
         if (defragmenting) {
             reply.append("firstComplianceViolation", new BsonString("defragmentingChunks"))
                     .append("details", Defragmenter.details(services, row.orElseThrow()));
@@ -136,7 +142,7 @@ public final class BalancerCommands {
                             "firstComplianceViolation",
                             new BsonString(move.reason().word()))
                     .append("detail", new BsonString(move.detail()));
-            if (move.reason() != BalancerPolicy.Reason.LOAD) {
+            if (move.reason() != BalancerPolicy.Reason.LOAD && state.absent().isEmpty()) {
                 reply.append("progress", progress(state, collection));
             }
             // A drain ignores some blockers.
@@ -147,6 +153,14 @@ public final class BalancerCommands {
             if (!relevant.isEmpty()) {
                 reply.append("note", new BsonString(MigrationBlocker.text(relevant)));
             }
+        } else if (!state.absent().isEmpty()) {
+            reply.append("firstComplianceViolation", new BsonString(MigrationBlockers.SHARD_UNAVAILABLE))
+                    .append(
+                            "detail",
+                            new BsonString("Compliance is unknown, because these shards did not reply: "
+                                    + survey.absent().keySet().stream()
+                                            .map(ShardId::name)
+                                            .collect(Collectors.joining(", "))));
         }
         MigrationBlocker.putInto(reply, found);
         reply.append(

@@ -1,6 +1,8 @@
 package io.ostraka.sharding.config.balancer;
 
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Generation;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
@@ -9,7 +11,11 @@ import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.lock.LockRequest;
 import java.nio.ByteBuffer;
 import java.util.Arrays;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
@@ -39,6 +45,12 @@ public final class Defragmenter {
     /** A chunk is small that holds less than this part of the chunk size, as in MongoDB. */
     private static final int SMALL_PART = 4;
 
+    /** The chunks that are measured together while looking for the next pair. */
+    private static final int WINDOW = 25;
+
+    /** For each collection in the second phase, the key of its last pair. No earlier pair fits. */
+    private final Map<Generation, byte[]> resumeAt = new HashMap<>();
+
     private final ConfigServices services;
     private final Zones zones;
     private final AutoMerger merger;
@@ -52,13 +64,23 @@ public final class Defragmenter {
         this.operations = operations;
     }
 
-    /** One step of each collection that is being defragmented. @return whether there was one */
-    boolean step(ChunkMigrations moves) {
+    /** One step of each collection that is being defragmented, unless it has chunks on an unavailable shard. @return whether there was one */
+    boolean step(ChunkMigrations moves, Set<ShardId> unavailable) {
         boolean any = false;
-        for (CollectionRow row : services.catalog().collections(Optional.empty())) {
+        List<CollectionRow> rows = services.catalog().collections(Optional.empty());
+        resumeAt.keySet()
+                .retainAll(rows.stream()
+                        .filter(row -> row.defragmentation().equals(Optional.of(MOVE)))
+                        .map(CollectionRow::generation)
+                        .toList());
+        for (CollectionRow row : rows) {
             // Waiting for an index build here would stop the balancing of all collections.
             if (row.defragmentation().isPresent()
                     && row.mayMove()
+                    && services.catalog()
+                            .table(row.namespace())
+                            .filter(table -> Collections.disjoint(table.shards(), unavailable))
+                            .isPresent()
                     && !services.locks().isBlocked(LockRequest.migrations(List.of(row.namespace())))) {
                 any = true;
                 step(row, row.defragmentation().get(), moves);
@@ -107,9 +129,25 @@ public final class Defragmenter {
 
     private Optional<Pair> next(CollectionRow row) {
         List<ChunkRow> chunks = services.catalog().chunks(row.namespace());
+        Set<ByteBuffer> edges = zones.edges(row);
+        int last = Optional.ofNullable(resumeAt.get(row.generation()))
+                .flatMap(key -> services.catalog().chunk(row.namespace(), key))
+                .map(chunk -> Collections.binarySearch(chunks, chunk, Comparator.comparing(ChunkRow::range)))
+                .orElse(0);
+        // The chunk that was merged last may now fit with its predecessor.
+        for (int from = Math.max(0, last - 1); from + 1 < chunks.size(); from += WINDOW - 1) {
+            Optional<Pair> pair = next(row, chunks.subList(from, Math.min(chunks.size(), from + WINDOW)), edges);
+            if (pair.isPresent()) {
+                resumeAt.put(row.generation(), pair.get().moved.range().min());
+                return pair;
+            }
+        }
+        return Optional.empty();
+    }
+
+    private Optional<Pair> next(CollectionRow row, List<ChunkRow> chunks, Set<ByteBuffer> edges) {
         List<Long> bytes = merger.bytes(row, chunks);
         long chunkBytes = services.settings().chunkBytes(row);
-        Set<ByteBuffer> edges = zones.edges(row);
         for (int i = 1; i < chunks.size(); i++) {
             ChunkRow low = chunks.get(i - 1);
             ChunkRow high = chunks.get(i);
@@ -129,7 +167,19 @@ public final class Defragmenter {
     }
 
     private void unite(CollectionRow row, Pair pair, ChunkMigrations moves) {
-        moves.move(row.namespace(), pair.moved.min(), pair.moved.max(), pair.stays.shard(), false, operations.get());
+        boolean moved = moves.sizes()
+                .awaitWhileAvailable(
+                        List.of(pair.moved.shard(), pair.stays.shard()),
+                        deadline -> moves.move(
+                                row.namespace(),
+                                pair.moved.min(),
+                                pair.moved.max(),
+                                pair.stays.shard(),
+                                false,
+                                operations.get().task("defragmentation", deadline)));
+        if (!moved) {
+            return;
+        }
         boolean movedIsLow = Arrays.compareUnsigned(
                         pair.moved.range().min(), pair.stays.range().min())
                 < 0;

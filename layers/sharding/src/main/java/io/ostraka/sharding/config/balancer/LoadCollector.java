@@ -55,15 +55,20 @@ public final class LoadCollector {
     Snapshot snapshot(ClusterState state) {
         Map<UUID, ShardKey> keys = new HashMap<>();
         state.collections().forEach(each -> keys.put(each.uuid(), each.table().key()));
-        Snapshot snapshot = cached.filter(
-                        last -> !last.expiry().hasPassed() && last.keys().equals(keys))
-                .orElseGet(() -> collect(keys));
+        List<ShardId> absent =
+                state.absent().stream().map(ClusterState.Shard::id).toList();
+        Snapshot snapshot = cached.filter(last -> !last.expiry().hasPassed()
+                        && last.keys().equals(keys)
+                        && last.unsampled().containsAll(absent))
+                .orElseGet(() -> collect(keys, absent));
         cached = Optional.of(snapshot);
         return snapshot;
     }
 
-    private Snapshot collect(Map<UUID, ShardKey> keys) {
-        List<ShardRow> shards = services.catalog().shards();
+    private Snapshot collect(Map<UUID, ShardKey> keys, List<ShardId> absent) {
+        List<ShardRow> shards = services.catalog().shards().stream()
+                .filter(shard -> !absent.contains(shard.id()))
+                .toList();
         long millis = services.settings().loadWindow().toMillis();
         int members = shards.stream().mapToInt(shard -> shard.hosts().size()).sum();
         RawDocument request = new LoadSamplesRequest(
@@ -79,7 +84,7 @@ public final class LoadCollector {
                         .map(host -> CompletableFuture.supplyAsync(() -> call(host, request), executor))
                         .toList()));
         List<ClusterLoad.Sample> samples = new ArrayList<>();
-        Set<ShardId> unsampled = new TreeSet<>();
+        Set<ShardId> unsampled = new TreeSet<>(absent);
         calls.forEach((shard, pending) -> {
             List<LoadSamplesRequest.Reply> replies =
                     pending.stream().flatMap(call -> call.join().stream()).toList();

@@ -69,7 +69,7 @@ public final class LoadInputs {
                 merged.add(row.uuid());
             }
         }
-        if (balanced.isEmpty() || state.shards().size() < 2) {
+        if (balanced.isEmpty() || state.shards().size() + state.absent().size() < 2) {
             return ClusterLoad.NONE;
         }
         LoadCollector.Snapshot snapshot = collector.snapshot(state);
@@ -85,6 +85,11 @@ public final class LoadInputs {
 
     void record(ClusterState state, ClusterLoad load, BalancerPolicy.Plan plan, List<BalancerPolicy.Move> committed) {
         moves().record(state, load, plan, committed, nowMillis());
+        stored.write(moves().ranges());
+    }
+
+    void recordLate(List<BalancerPolicy.Move> committed) {
+        moves().recordLate(committed, nowMillis());
         stored.write(moves().ranges());
     }
 

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.balancer;
 
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -8,8 +7,8 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
+import io.ostraka.sharding.config.chunks.ShardSizes;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -18,9 +17,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.Executor;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -28,7 +24,9 @@ import org.jspecify.annotations.NullMarked;
 /** Finds what keeps data from migrating, for {@code removeShard}, the balancer's status commands and the console. Thread-safe. */
 @NullMarked
 public final class MigrationBlockers {
-    /** A status command must not wait for a shard that is down. The balancer's own round reports that shard. */
+    static final String SHARD_UNAVAILABLE = "shardUnavailable";
+
+    /** A status command must not wait for a shard that is down. */
     private static final long SHARD_TIMEOUT_MILLIS = 1_000;
 
     private static final int MAX_REPORTED = 100;
@@ -36,41 +34,46 @@ public final class MigrationBlockers {
     private final ConfigServices services;
     private final ChunkMigrations moves;
     private final Balancer balancer;
-    private final Executor threads;
 
-    public MigrationBlockers(ConfigServices services, ChunkMigrations moves, Balancer balancer, Executor threads) {
+    public MigrationBlockers(ConfigServices services, ChunkMigrations moves, Balancer balancer) {
         this.services = services;
         this.moves = moves;
         this.balancer = balancer;
-        this.threads = threads;
     }
 
     /** Returns the blockers of the whole cluster, first those for which a drain waits. */
     List<MigrationBlocker> all() {
-        return find(_ -> true);
+        return find(survey(), _ -> true);
     }
 
     public List<MigrationBlocker> ofDrain(ShardId shard) {
-        return find(blocker -> blocker.shards().contains(shard));
+        return find(survey(), blocker -> blocker.shards().contains(shard));
     }
 
     /** Includes the blockers of the collection's colocation group. */
-    List<MigrationBlocker> ofCollection(Namespace namespace) {
+    List<MigrationBlocker> ofCollection(Namespace namespace, ShardSizes.Survey survey) {
         Optional<ColocationGroup> group = ColocationGroup.of(services.catalog(), namespace);
-        return find(blocker -> blocker.namespace()
-                .map(other -> other.equals(namespace)
-                        || group.flatMap(found -> found.member(other)).isPresent())
-                .orElse(true));
+        return find(
+                survey,
+                blocker -> blocker.namespace()
+                        .map(other -> other.equals(namespace)
+                                || group.flatMap(found -> found.member(other)).isPresent())
+                        .orElse(true));
     }
 
-    private List<MigrationBlocker> find(Predicate<MigrationBlocker> wanted) {
-        List<ShardRow> shards = services.catalog().shards();
+    private ShardSizes.Survey survey() {
+        return moves.sizes().askAll(SHARD_TIMEOUT_MILLIS);
+    }
+
+    private List<MigrationBlocker> find(ShardSizes.Survey survey, Predicate<MigrationBlocker> wanted) {
+        List<ShardRow> shards = survey.shards();
         Set<ShardId> draining =
                 shards.stream().filter(ShardRow::draining).map(ShardRow::id).collect(Collectors.toSet());
         List<MigrationBlocker> found = new ArrayList<>();
         boolean running = findBalancer(draining, found);
         Map<String, ShardId> withoutKeyIndex = new HashMap<>();
-        ask(shards).forEach((shard, reply) -> {
+        findAbsent(survey, found);
+        survey.replies().forEach((shard, reply) -> {
             reply.withoutKeyIndex().forEach(name -> withoutKeyIndex.putIfAbsent(name, shard));
             if (reply.fsyncLocked()) {
                 found.add(ofCluster(
@@ -93,6 +96,33 @@ public final class MigrationBlockers {
                 .sorted(Comparator.comparing(blocker -> blocker.shards().isEmpty()))
                 .limit(MAX_REPORTED)
                 .toList();
+    }
+
+    private static void findAbsent(ShardSizes.Survey survey, List<MigrationBlocker> found) {
+        List<ShardRow> recipients = survey.shards().stream()
+                .filter(shard -> !shard.draining() && survey.replies().containsKey(shard.id()))
+                .toList();
+        Set<String> servedZones =
+                recipients.stream().flatMap(shard -> shard.zones().stream()).collect(Collectors.toSet());
+        for (ShardRow absent : survey.shards()) {
+            String error = survey.absent().get(absent.id());
+            if (error == null) {
+                continue;
+            }
+            // Another shard's drain waits only if no available shard can replace the absent one.
+            Predicate<ShardRow> needsIt = shard -> !absent.draining()
+                    && (recipients.isEmpty()
+                            || absent.zones().stream()
+                                    .anyMatch(zone -> shard.zones().contains(zone) && !servedZones.contains(zone)));
+            found.add(failure(
+                    SHARD_UNAVAILABLE,
+                    "Shard " + absent.id() + " did not reply, so it can neither donate nor receive chunks: " + error,
+                    survey.shards().stream()
+                            .filter(shard ->
+                                    shard.draining() && (shard.id().equals(absent.id()) || needsIt.test(shard)))
+                            .map(ShardRow::id)
+                            .collect(Collectors.toSet())));
+        }
     }
 
     /** A database moves only after the index builds of its untracked collections, which only its shard knows of. */
@@ -163,25 +193,6 @@ public final class MigrationBlockers {
                                     "The last migration from " + shard.id() + " was aborted: " + reason,
                                     waiting)))
                     .ifPresent(found::add);
-        }
-    }
-
-    private Map<ShardId, DataSizesReply> ask(List<ShardRow> shards) {
-        Deadline deadline = Deadline.in(services.clock(), SHARD_TIMEOUT_MILLIS);
-        Map<ShardId, CompletableFuture<Optional<DataSizesReply>>> pending = new TreeMap<>();
-        shards.forEach(shard ->
-                pending.put(shard.id(), CompletableFuture.supplyAsync(() -> ask(shard.id(), deadline), threads)));
-        Map<ShardId, DataSizesReply> replies = new TreeMap<>();
-        pending.forEach((shard, reply) -> reply.join().ifPresent(document -> replies.put(shard, document)));
-        return replies;
-    }
-
-    private Optional<DataSizesReply> ask(ShardId shard, Deadline deadline) {
-        try {
-            return Optional.of(
-                    DataSizesReply.parse(services.shards().call(shard, new DataSizesRequest().toBson(), deadline)));
-        } catch (CommandException _) {
-            return Optional.empty();
         }
     }
 

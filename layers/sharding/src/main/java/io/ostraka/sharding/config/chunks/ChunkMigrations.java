@@ -1,12 +1,12 @@
 package io.ostraka.sharding.config.chunks;
 
+import static io.ostraka.core.error.ErrorCode.HOST_UNREACHABLE;
 import static io.ostraka.core.error.ErrorCode.MAX_TIME_MS_EXPIRED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
@@ -18,6 +18,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.balancer.BalancerPolicy;
 import io.ostraka.sharding.balancer.ClusterState;
+import io.ostraka.sharding.balancer.RunningMigrations;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -35,7 +36,6 @@ import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
 import io.ostraka.sharding.lock.LockRequest;
-import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import io.ostraka.sharding.remote.ShardCaller;
 import java.util.ArrayList;
@@ -51,6 +51,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -63,12 +64,10 @@ import org.slf4j.LoggerFactory;
 public final class ChunkMigrations {
     private static final Logger LOG = LoggerFactory.getLogger(ChunkMigrations.class);
 
-    /** The timeout of a request for the data sizes of a shard. */
-    private static final long DATA_SIZES_TIMEOUT_MILLIS = 30_000;
-
     /** The reason of each donor's last failed balancer migration, until one succeeds. */
     private final Map<ShardId, String> failures = new ConcurrentHashMap<>();
 
+    private final SettledGroups settledGroups = new SettledGroups();
     private final ClusterCatalog catalog;
     private final MovePlans plans;
     private final MigrationRunner runner;
@@ -77,6 +76,7 @@ public final class ChunkMigrations {
     private final ShardingSettings settings;
     private final CoordinatorDriver driver;
     private final ShardCaller shards;
+    private final ShardSizes sizes;
     private final Clock clock;
 
     /** The collections that {@link #distribute} is working on, once for each call. */
@@ -91,7 +91,9 @@ public final class ChunkMigrations {
             ShardingSettings settings,
             CoordinatorDriver driver,
             ShardCaller shards,
+            ShardSizes sizes,
             Clock clock) {
+        this.sizes = sizes;
         this.catalog = catalog;
         this.plans = plans;
         this.runner = runner;
@@ -101,6 +103,14 @@ public final class ChunkMigrations {
         this.driver = driver;
         this.shards = shards;
         this.clock = clock;
+    }
+
+    SettledGroups settledGroups() {
+        return settledGroups;
+    }
+
+    public ShardSizes sizes() {
+        return sizes;
     }
 
     /** Records the outcome of a balancer migration. {@code failure} is empty after a success. */
@@ -124,9 +134,11 @@ public final class ChunkMigrations {
 
     /** Splits chunks at the edges of zones. */
     public void splitAtZones() {
+        Map<String, List<BsonDocument>> ranges = zones.rowsByNamespace();
         for (CollectionRow row : catalog.collections(Optional.empty())) {
-            if (!row.isUnsplittable()) {
-                zones.splitAtEdges(row, catalog.chunks(row.namespace()));
+            List<BsonDocument> own = ranges.get(row.namespace().toString());
+            if (own != null && !row.isUnsplittable()) {
+                catalog.table(row.namespace()).ifPresent(table -> zones.splitAtEdges(row, table, own));
             }
         }
     }
@@ -241,7 +253,7 @@ public final class ChunkMigrations {
         if (!wanted || ColocationGroup.of(catalog, namespace).isPresent()) {
             return false;
         }
-        ClusterState state = clusterState();
+        ClusterState state = clusterState(sizes.askAvailable());
         Optional<ClusterState.Collection> collection = state.collections().stream()
                 .filter(each -> each.table().namespace().equals(namespace))
                 .findFirst();
@@ -262,16 +274,30 @@ public final class ChunkMigrations {
         return plan.isPresent();
     }
 
-    /** Collects the balancer's input from all shards. Throws if a shard does not reply. */
+    /** Collects the balancer's input. Throws HostUnreachable unless a shard that can receive data replies. */
     public ClusterState clusterState() {
+        ShardSizes.Survey survey = sizes.askAll();
+        ClusterState state = clusterState(survey);
+        if (!survey.absent().isEmpty() && state.shards().stream().allMatch(ClusterState.Shard::draining)) {
+            throw HOST_UNREACHABLE.because("No shard that can receive data is available: %s", survey.absent());
+        }
+        return state;
+    }
+
+    /** Collects the balancer's input, with the sizes of the shards that have replied. */
+    public ClusterState clusterState(ShardSizes.Survey survey) {
         Map<String, Map<ShardId, Long>> bytes = new HashMap<>();
         // A collection whose hashed shard key index was dropped cannot migrate.
         Set<String> withoutKeyIndex = new HashSet<>();
         List<ClusterState.Shard> states = new ArrayList<>();
         boolean concurrent = plans.mayRunConcurrently();
-        for (ShardRow shard : catalog.shards()) {
-            DataSizesReply reply = DataSizesReply.parse(shards.call(
-                    shard.id(), new DataSizesRequest().toBson(), Deadline.in(clock, DATA_SIZES_TIMEOUT_MILLIS)));
+        List<ClusterState.Shard> absent = new ArrayList<>();
+        for (ShardRow shard : survey.shards()) {
+            DataSizesReply reply = survey.replies().get(shard.id());
+            if (reply == null) {
+                absent.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones()));
+                continue;
+            }
             reply.bytes()
                     .forEach((namespace, size) -> bytes.computeIfAbsent(namespace, _ -> new HashMap<>())
                             .put(shard.id(), size));
@@ -285,18 +311,19 @@ public final class ChunkMigrations {
         }
         List<ClusterState.Collection> collections = new ArrayList<>();
         List<CollectionRow> rows = catalog.collections(Optional.empty());
+        Map<String, List<BsonDocument>> ranges = zones.rowsByNamespace();
+        boolean moveJumbo = settings.movesJumbo();
         for (CollectionRow row : rows) {
             Optional<RoutingTable> table = catalog.table(row.namespace());
             if (table.isEmpty()) {
                 continue;
             }
-            Set<KeyRange> jumbo = new HashSet<>();
-            boolean moveJumbo = settings.movesJumbo();
-            for (ChunkRow chunk : catalog.chunks(row.namespace())) {
-                if (chunk.jumbo() && !moveJumbo) {
-                    jumbo.add(chunk.range());
-                }
-            }
+            Set<KeyRange> jumbo = moveJumbo
+                    ? Set.of()
+                    : catalog.chunks(row.namespace()).stream()
+                            .filter(ChunkRow::jumbo)
+                            .map(ChunkRow::range)
+                            .collect(Collectors.toSet());
             boolean blocked = isBlocked(row)
                     || distributing.contains(row.namespace())
                     || withoutKeyIndex.contains(row.namespace().toString());
@@ -307,9 +334,38 @@ public final class ChunkMigrations {
                     row.mayBalance() && !blocked,
                     row.mayMove() && !blocked,
                     jumbo,
-                    zones.of(row)));
+                    Zones.of(row, ranges.getOrDefault(row.namespace().toString(), List.of()))));
         }
-        return new ClusterState(states, Colocation.combine(catalog, rows, collections));
+        return new ClusterState(states, Colocation.combine(catalog, settledGroups, rows, collections), absent);
+    }
+
+    /**
+     * Describes unfinished migrations for a round. One that waits for an absent shard copies nothing, so it leaves its
+     * other shard free, unless it has locked that exclusively.
+     */
+    public RunningMigrations running(List<MovePlan> unfinished, Set<ShardId> absent) {
+        Set<ShardId> donors = new HashSet<>();
+        Set<ShardId> recipients = new HashSet<>();
+        Set<ShardId> stalled = new HashSet<>();
+        Map<UUID, List<KeyRange>> ranges = new HashMap<>();
+        for (MovePlan plan : unfinished) {
+            boolean waits = absent.contains(plan.from()) || absent.contains(plan.to());
+            if (!waits
+                    || catalog.locks()
+                            .isBlocked(LockRequest.concurrentMigration(plan.namespace(), plan.from(), plan.to()))) {
+                donors.add(plan.from());
+                recipients.add(plan.to());
+            }
+            if (waits) {
+                stalled.addAll(List.of(plan.from(), plan.to()));
+                catalog.table(plan.namespace())
+                        .filter(table -> table.generation().equals(plan.generation()))
+                        .map(table -> table.key().bounds())
+                        .ifPresent(bounds -> ranges.computeIfAbsent(plan.uuid(), _ -> new ArrayList<>())
+                                .add(new KeyRange(bounds.encode(plan.min()), bounds.encode(plan.max()))));
+            }
+        }
+        return new RunningMigrations(donors, recipients, stalled, ranges);
     }
 
     /** Whether a DDL operation, or a movePrimary for an unsharded collection, currently prevents migrations. */

@@ -18,17 +18,16 @@ import io.ostraka.sharding.catalog.MovePlans;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.lock.LockRequest;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
-import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeMap;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
@@ -90,8 +89,9 @@ public final class Colocation {
         while (true) {
             Optional<ColocationGroup> group = ColocationGroup.of(services.catalog(), namespace);
             group.ifPresent(this::shareSplits);
-            ColocationGroup.Placement next = group.flatMap(
-                            found -> misplaced(services.catalog(), found).findFirst())
+            ColocationGroup.Placement next = group.flatMap(found -> leaderTable(services.catalog(), found)
+                            .flatMap(wanted ->
+                                    misplaced(services.catalog(), found, wanted).findFirst()))
                     .orElse(null);
             if (next == null) {
                 return;
@@ -100,16 +100,37 @@ public final class Colocation {
         }
     }
 
-    /** Runs a balancer round's migrations for the members that are behind. Returns their outcomes by donor. */
-    public Map<ShardId, MigrationRunner.Outcome> follow() {
+    /** Starts the migrations between available shards for the members that are behind. Returns them by donor. */
+    public Map<ShardId, CompletableFuture<MigrationRunner.Outcome>> follow(Set<ShardId> absent) {
         Map<ShardId, CompletableFuture<MigrationRunner.Outcome>> started = new HashMap<>();
         Set<ShardId> recipients = new HashSet<>();
+        Map<SettledGroups.Version, RoutingTable> settled = new HashMap<>();
         for (ColocationGroup group : ColocationGroup.all(services.catalog().collections(Optional.empty()))) {
-            shareSplits(group);
-            for (ColocationGroup.Placement range :
-                    misplaced(services.catalog(), group).toList()) {
+            SettledGroups.Version version = SettledGroups.Version.of(services.catalog(), group);
+            Optional<RoutingTable> known = moves.settledGroups().table(version);
+            if (known.isPresent()) {
+                settled.put(version, known.get());
+                continue;
+            }
+            boolean shared = addMissingBounds(group);
+            Optional<RoutingTable> table = leaderTable(services.catalog(), group);
+            List<ColocationGroup.Placement> behind = table.stream()
+                    .flatMap(wanted -> misplaced(services.catalog(), group, wanted))
+                    .toList();
+            if (shared && behind.isEmpty() && version.equals(SettledGroups.Version.of(services.catalog(), group))) {
+                table.ifPresent(wanted -> settled.put(version, wanted));
+            }
+            for (ColocationGroup.Placement range : behind) {
                 try {
-                    if (group.member(range.namespace()).orElseThrow().mayMove() && recipients.add(range.shard())) {
+                    CollectionRow member = group.member(range.namespace()).orElseThrow();
+                    boolean available = !absent.contains(range.shard())
+                            && services.catalog()
+                                    .chunk(
+                                            range.namespace(),
+                                            member.key().bounds().encode(range.min()))
+                                    .filter(chunk -> !absent.contains(chunk.shard()))
+                                    .isPresent();
+                    if (available && member.mayMove() && recipients.add(range.shard())) {
                         services.plans()
                                 .open(
                                         range.namespace(),
@@ -125,21 +146,25 @@ public final class Colocation {
                 }
             }
         }
-        Map<ShardId, MigrationRunner.Outcome> outcomes = new HashMap<>();
-        started.forEach((donor, outcome) -> outcomes.put(donor, outcome.join()));
-        return outcomes;
+        moves.settledGroups().replace(settled);
+        return started;
     }
 
     /** Gives every member the bounds of all the others. */
     public void shareSplits(ColocationGroup group) {
-        List<BsonDocument> bounds = group.members().stream()
+        var _ = addMissingBounds(group);
+    }
+
+    /** Returns false if another operation prevented a split. */
+    private boolean addMissingBounds(ColocationGroup group) {
+        List<ChunkRow> chunks = group.members().stream()
                 .flatMap(member -> services.catalog().chunks(member.namespace()).stream())
-                .map(ChunkRow::min)
                 .toList();
+        boolean complete = true;
         for (CollectionRow member : group.members()) {
             ShardKey key = member.key();
-            for (BsonDocument bound : bounds) {
-                BsonDocument point = group.translate(bound, key);
+            for (ChunkRow chunk : chunks) {
+                BsonDocument point = group.translate(chunk.min(), key);
                 byte[] encoded = key.bounds().encode(point);
                 BooleanSupplier isMissing = () -> services.catalog()
                         .table(member.namespace())
@@ -155,31 +180,61 @@ public final class Colocation {
                     if (e.code() != ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS && isMissing.getAsBoolean()) {
                         throw e;
                     }
+                    complete = false;
                 }
             }
         }
+        return complete;
+    }
+
+    /** Returns the leader's table by whole prefix values. A value that spans several chunks goes with the last. */
+    private static Optional<RoutingTable> leaderTable(ClusterCatalog catalog, ColocationGroup group) {
+        Namespace leader = group.leader().namespace();
+        Optional<RoutingTable> stored = catalog.table(leader);
+        List<ChunkRow> rows = catalog.chunks(leader);
+        ShardKey key = group.leader().key();
+        if (stored.isEmpty()
+                || rows.isEmpty()
+                || !stored.get().generation().equals(group.leader().generation())) {
+            return Optional.empty();
+        }
+        List<Chunk> chunks = new ArrayList<>();
+        byte[] min = key.lowest();
+        for (ChunkRow row : rows) {
+            byte[] max = key.bounds().encode(group.translate(row.max(), key));
+            if (!Arrays.equals(min, max)) {
+                // Most bounds are unchanged, and sharing them saves their memory.
+                max = Arrays.equals(max, row.range().max()) ? row.range().max() : max;
+                chunks.add(new Chunk(
+                        new KeyRange(min, max),
+                        row.shard(),
+                        stored.get().highest().asLong()));
+                min = max;
+            }
+        }
+        return Optional.of(RoutingTable.of(stored.get().head(), chunks));
     }
 
     /** Returns the chunks that are not on the shard of their lower bound, the leader's first. */
-    private static Stream<ColocationGroup.Placement> misplaced(ClusterCatalog catalog, ColocationGroup group) {
-        return group.members().stream().flatMap(member -> {
-            NavigableMap<byte[], ShardId> wanted = new TreeMap<>(Arrays::compareUnsigned);
-            group.placement(catalog, member.namespace(), member.key())
-                    .forEach(range -> wanted.put(member.key().bounds().encode(range.min()), range.shard()));
-            return catalog.chunks(member.namespace()).stream()
-                    .flatMap(chunk ->
-                            Optional.ofNullable(wanted.floorEntry(chunk.range().min()))
-                                    .map(Map.Entry::getValue)
-                                    .filter(shard -> !shard.equals(chunk.shard()))
-                                    .map(shard -> new ColocationGroup.Placement(
-                                            member.namespace(), chunk.min(), chunk.max(), shard))
-                                    .stream());
-        });
+    private static Stream<ColocationGroup.Placement> misplaced(
+            ClusterCatalog catalog, ColocationGroup group, RoutingTable wanted) {
+        ShardKey key = wanted.key();
+        return group.members().stream()
+                .flatMap(member -> catalog.chunks(member.namespace()).stream().flatMap(chunk -> {
+                    ShardId shard = wanted.ownerOf(key.bounds().encode(group.translate(chunk.min(), key)));
+                    return shard.equals(chunk.shard())
+                            ? Stream.empty()
+                            : Stream.of(
+                                    new ColocationGroup.Placement(member.namespace(), chunk.min(), chunk.max(), shard));
+                }));
     }
 
     /** Gives each leader its group's size and whole prefix values as chunks. Only a leader whose followers have caught up moves. */
     static List<ClusterState.Collection> combine(
-            ClusterCatalog catalog, List<CollectionRow> rows, List<ClusterState.Collection> collections) {
+            ClusterCatalog catalog,
+            SettledGroups settled,
+            List<CollectionRow> rows,
+            List<ClusterState.Collection> collections) {
         Map<UUID, ClusterState.Collection> byUuid = new LinkedHashMap<>();
         collections.forEach(each -> byUuid.put(each.uuid(), each));
         for (ColocationGroup group : ColocationGroup.all(rows)) {
@@ -195,22 +250,16 @@ public final class Colocation {
                         new ClusterState.Collection(
                                 member.table(), Map.of(), member.chunkBytes(), false, false, Set.of(), List.of()));
             }
-            if (members.size() == group.members().size()) {
+            Optional<RoutingTable> known = settled.table(SettledGroups.Version.of(catalog, group));
+            Optional<RoutingTable> table = known.or(() -> leaderTable(catalog, group));
+            if (members.size() == group.members().size() && table.isPresent()) {
                 ClusterState.Collection leader = members.getFirst();
-                ShardKey key = leader.table().key();
-                List<Chunk> chunks = group.placement(catalog, group.leader().namespace(), key).stream()
-                        .map(range -> new Chunk(
-                                new KeyRange(
-                                        key.bounds().encode(range.min()),
-                                        key.bounds().encode(range.max())),
-                                range.shard(),
-                                leader.table().highest().asLong()))
-                        .toList();
-                boolean aligned = misplaced(catalog, group).findAny().isEmpty();
+                boolean aligned = known.isPresent()
+                        || misplaced(catalog, group, table.get()).findAny().isEmpty();
                 byUuid.put(
                         leader.uuid(),
                         new ClusterState.Collection(
-                                RoutingTable.of(leader.table().head(), chunks),
+                                table.get(),
                                 bytes,
                                 members.stream()
                                         .mapToLong(ClusterState.Collection::chunkBytes)

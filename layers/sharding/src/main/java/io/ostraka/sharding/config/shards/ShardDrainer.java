@@ -7,7 +7,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
-import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
@@ -171,17 +170,20 @@ public final class ShardDrainer {
         List<String> collections = new ArrayList<>();
 
         for (CollectionRow row : services.catalog().collections(Optional.empty())) {
-            List<ChunkRow> here = services.catalog().chunks(row.namespace()).stream()
-                    .filter(chunk -> chunk.shard().equals(id))
-                    .toList();
-            if (here.isEmpty()) {
+            int here = services.catalog()
+                    .table(row.namespace())
+                    .map(table -> table.chunksOf(id))
+                    .orElse(0);
+            if (here == 0) {
                 continue;
             }
             if (row.isUnsplittable()) {
                 collections.add(row.namespace().toString());
             } else {
-                chunks += here.size();
-                jumbo += here.stream().filter(ChunkRow::jumbo).count();
+                chunks += here;
+                jumbo += services.catalog().chunks(row.namespace()).stream()
+                        .filter(chunk -> chunk.jumbo() && chunk.shard().equals(id))
+                        .count();
             }
         }
         List<String> databases = databases(id);

@@ -8,6 +8,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.balancer.Zone;
@@ -23,10 +24,12 @@ import java.util.Arrays;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.slf4j.Logger;
@@ -49,6 +52,13 @@ public final class Zones {
     /** The rows of a collection, in no order. */
     public List<BsonDocument> rows(Namespace namespace) {
         return store.find(TAGS, new BsonDocument("ns", new BsonString(namespace.toString())));
+    }
+
+    /** Returns the rows of all collections by namespace, from one scan. */
+    public Map<String, List<BsonDocument>> rowsByNamespace() {
+        return store.find(TAGS, new BsonDocument()).stream()
+                .filter(row -> row.isString("ns"))
+                .collect(Collectors.groupingBy(row -> row.getString("ns").getValue()));
     }
 
     /** All rows of a zone, of whatever collection. */
@@ -94,10 +104,25 @@ public final class Zones {
         return homes;
     }
 
+    /** Groups the result of {@link #homes} for the same rows by zone. */
+    public static List<List<Distribution.Home>> byZone(List<BsonDocument> rows, List<Distribution.Home> homes) {
+        Map<String, List<Distribution.Home>> zones = new LinkedHashMap<>();
+        for (int i = 0; i < rows.size(); i++) {
+            zones.computeIfAbsent(rows.get(i).getString("tag").getValue(), _ -> new ArrayList<>())
+                    .add(homes.get(i));
+        }
+        return List.copyOf(zones.values());
+    }
+
     /** The zones of a collection. Rows people wrote by hand that do not fit the key are left out, and said in the log. */
     public List<Zone> of(CollectionRow collection) {
+        return of(collection, rows(collection.namespace()));
+    }
+
+    /** Returns the zones of a collection from its rows. */
+    public static List<Zone> of(CollectionRow collection, List<BsonDocument> rows) {
         List<Zone> zones = new ArrayList<>();
-        for (BsonDocument row : rows(collection.namespace())) {
+        for (BsonDocument row : rows) {
             try {
                 zones.add(new Zone(
                         range(collection.key(), row), row.getString("tag").getValue()));
@@ -127,16 +152,14 @@ public final class Zones {
     }
 
     /** Splits chunks at the edges of zones, so that each chunk is in one zone or in none. */
-    public void splitAtEdges(CollectionRow collection, List<ChunkRow> chunks) {
-        for (BsonDocument row : rows(collection.namespace())) {
+    public void splitAtEdges(CollectionRow collection, RoutingTable table, List<BsonDocument> rows) {
+        for (BsonDocument row : rows) {
             for (String edge : List.of("min", "max")) {
                 try {
                     BsonDocument bound = collection.key().bounds().complete(row.getDocument(edge));
                     byte[] at = collection.key().bounds().encode(bound);
                     boolean isEdge = Arrays.equals(at, collection.key().highest())
-                            || chunks.stream()
-                                    .anyMatch(
-                                            chunk -> Arrays.equals(chunk.range().min(), at));
+                            || Arrays.equals(table.chunkOf(at).range().min(), at);
                     if (!isEdge) {
                         Optional<Generation> generation = Optional.of(collection.generation());
                         List<ChunkRow> unused = splits.split(collection.namespace(), generation, List.of(bound));
