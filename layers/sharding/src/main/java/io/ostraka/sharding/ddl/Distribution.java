@@ -2,7 +2,6 @@ package io.ostraka.sharding.ddl;
 
 import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_CHUNK_DISTRIBUTION;
 
-import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -81,7 +80,7 @@ public final class Distribution {
         if (key.isHashed(0)) {
             InitialChunks.bounds(key, chunks).forEach(distribution::add);
         } else {
-            distribution.cut(chunks, samples);
+            quantiles(weigh(key, samples), chunks).forEach(quantile -> distribution.add(quantile.bound));
         }
         for (Home home : homes) {
             distribution.add(home.min);
@@ -134,43 +133,50 @@ public final class Distribution {
         }
     }
 
-    private record Weighed(byte[] at, BsonDocument bound, double weight) {}
+    record Weighed(byte[] at, BsonDocument bound, double weight) {}
 
-    private void cut(int chunks, List<Sample> samples) {
+    /** Returns the sampled keys in order, each with the number of documents that it stands for. */
+    static List<Weighed> weigh(ShardKey key, List<Sample> samples) {
         List<Weighed> all = new ArrayList<>();
-        double total = 0;
         for (Sample sample : samples) {
             for (BsonDocument found : sample.keys) {
-                double weight = (double) sample.documents / sample.keys.size();
-                all.add(new Weighed(key.bounds().encode(found), found, weight));
-                total += weight;
+                all.add(new Weighed(key.bounds().encode(found), found, (double) sample.documents / sample.keys.size()));
             }
         }
         all.sort((one, other) -> Arrays.compareUnsigned(one.at, other.at));
+        return all;
+    }
+
+    /** Returns the keys that divide sorted keys into so many chunks of equal weight. */
+    static List<Weighed> quantiles(List<Weighed> sorted, int chunks) {
+        double total = sorted.stream().mapToDouble(Weighed::weight).sum();
+        List<Weighed> quantiles = new ArrayList<>();
         double before = 0;
         int cuts = 1;
-        for (Weighed each : all) {
-            if (before >= total * cuts / chunks) {
-                add(each.bound);
-                while (before >= total * cuts / chunks) {
+        for (Weighed each : sorted) {
+            if (cuts < chunks && before >= total * cuts / chunks) {
+                quantiles.add(each);
+                while (cuts < chunks && before >= total * cuts / chunks) {
                     cuts++;
                 }
             }
             before += each.weight;
         }
+        return quantiles;
     }
 
     private List<ReshardPlan.Part> give(List<Home> homes, List<ShardId> others) {
         List<byte[]> ends = new ArrayList<>(bounds.keySet());
         List<Optional<Home>> homeOf = new ArrayList<>();
         Map<Optional<Home>, Integer> counts = new HashMap<>();
+        Map<byte[], Home> byMin = new TreeMap<>(Arrays::compareUnsigned);
+        for (Home home : homes) {
+            bounds.subMap(key.bounds().encode(home.min), key.bounds().encode(home.max))
+                    .keySet()
+                    .forEach(min -> byMin.putIfAbsent(min, home));
+        }
         for (int i = 0; i + 1 < ends.size(); i++) {
-            KeyRange range = new KeyRange(ends.get(i), ends.get(i + 1));
-            Optional<Home> home = homes.stream()
-                    .filter(each -> new KeyRange(
-                                    key.bounds().encode(each.min), key.bounds().encode(each.max))
-                            .covers(range))
-                    .findFirst();
+            Optional<Home> home = Optional.ofNullable(byMin.get(ends.get(i)));
             homeOf.add(home);
             counts.merge(home, 1, Integer::sum);
         }

@@ -32,6 +32,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
+import io.ostraka.sharding.ddl.EvenDistribution;
 import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.ddl.ShardCollection;
 import io.ostraka.sharding.lock.LockRequest;
@@ -303,8 +304,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 storedKey(request, database.primary(), operation),
                 request.options,
                 shards,
-                colocated.isEmpty() ? chunks(request, shards.size()) : 1,
-                colocated.isEmpty() ? homes(request) : colocated,
+                colocated.isEmpty() && !dividesZones(request) ? chunks(request, shards.size()) : 1,
+                colocated.isEmpty() ? homes(request, shards) : colocated,
                 services.ids().objectId(),
                 services.store().tick(),
                 services.clock().wallMillis(),
@@ -459,7 +460,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             return List.of(); // It follows its leader.
         }
         List<ShardId> shards = eligibleShards(owner);
-        List<Distribution.Home> homes = homes(request);
+        List<Distribution.Home> homes = homes(request, shards);
         if (homes.isEmpty()) {
             // Each shard then gets adjacent chunks, which take one migration.
             homes = List.of(new Distribution.Home(
@@ -467,14 +468,21 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         return Distribution.first(
                 request.key,
-                chunks(request, shards.size()),
+                dividesZones(request) ? 1 : chunks(request, shards.size()),
                 homes,
                 request.has(ShardingOption.PRESPLIT_HASHED_ZONES),
                 shards);
     }
 
+    /** Whether the hashes of each zone are divided evenly among its shards, instead of into a given number of chunks. */
+    private boolean dividesZones(Request request) {
+        return request.key.isHashed(0)
+                && request.numInitialChunks == 0
+                && !zones.rows(request.namespace).isEmpty();
+    }
+
     /** Where the zones that were made before want their ranges. */
-    private List<Distribution.Home> homes(Request request) {
+    private List<Distribution.Home> homes(Request request, List<ShardId> shards) {
         List<BsonDocument> rows = zones.rows(request.namespace);
         if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && rows.isEmpty()) {
             throw INVALID_OPTIONS.because(
@@ -495,6 +503,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         if (request.has(ShardingOption.PRESPLIT_HASHED_ZONES) && !request.key.isHashed(0)) {
             homes.forEach(home -> checkPresplit(request.key, home));
+        }
+        if (dividesZones(request)) {
+            return EvenDistribution.of(request.key, 1, List.of(), Zones.byZone(rows, homes), shards).stream()
+                    .map(part -> new Distribution.Home(part.min(), part.max(), List.of(part.shard())))
+                    .toList();
         }
         return homes;
     }

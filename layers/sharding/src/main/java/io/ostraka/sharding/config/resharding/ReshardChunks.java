@@ -18,13 +18,16 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
+import io.ostraka.sharding.ddl.EvenDistribution;
 import io.ostraka.sharding.ddl.InitialChunks;
 import io.ostraka.sharding.protocol.Replies.ReshardSampleReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSampleRequest;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
+import java.util.OptionalLong;
+import java.util.TreeMap;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
@@ -34,7 +37,7 @@ import org.bson.BsonValue;
  * Chooses the initial chunks of a resharding operation and their shards, from the request and sampled keys.
  */
 public final class ReshardChunks {
-    /** Chunks where a client does not say how many, as MongoDB has it. */
+    /** MongoDB's default number of chunks. It is rounded up to a multiple of the number of shards. */
     private static final int CHUNKS = 90;
     /** Keys looked at for one chunk where a client does not say how many. */
     private static final int SAMPLES_PER_CHUNK = 10;
@@ -45,13 +48,14 @@ public final class ReshardChunks {
      * What a client says.
      *
      * @param chunks 0 where it does not say
+     * @param samplesPerChunk empty where it does not say
      * @param zones {@code [{zone, min, max} ...]}; empty for a client that does not say
      * @param shards {@code [{shard, min?, max?} ...]}; none for any shard
      */
     public record Wanted(
             ShardKey key,
             long chunks,
-            long samplesPerChunk,
+            OptionalLong samplesPerChunk,
             Optional<List<BsonDocument>> zones,
             List<BsonDocument> shards) {
         static Wanted of(Fields fields, ShardKey key) {
@@ -70,16 +74,15 @@ public final class ReshardChunks {
             if (shards.stream().anyMatch(shard -> shard.containsKey("min")) && ranged != shards.size()) {
                 throw INVALID_OPTIONS.because("Specify min and max for all entries of shardDistribution, or for none");
             }
-            // Fewer chunks keep the default sample size, or their sizes would be very uneven.
-            long samples = chunks == 0
-                    ? SAMPLES_PER_CHUNK
-                    : Math.max(SAMPLES_PER_CHUNK, (long) CHUNKS * SAMPLES_PER_CHUNK / chunks);
-            return new Wanted(key, chunks, fields.wholeNumber("numSamplesPerChunk", samples), zones, shards);
+            OptionalLong samples = fields.has("numSamplesPerChunk")
+                    ? OptionalLong.of(fields.wholeNumber("numSamplesPerChunk", 0))
+                    : OptionalLong.empty();
+            return new Wanted(key, chunks, samples, zones, shards);
         }
 
         /** As many chunks as there are now, on all shards, with the zones there are. */
         public static Wanted of(ShardKey key) {
-            return new Wanted(key, 0, SAMPLES_PER_CHUNK, Optional.empty(), List.of());
+            return new Wanted(key, 0, OptionalLong.empty(), Optional.empty(), List.of());
         }
 
         /** The same by another key. */
@@ -143,18 +146,20 @@ public final class ReshardChunks {
     }
 
     private void checkOverlap() {
-        for (int i = 0; i < zones.size(); i++) {
-            KeyRange range = Zones.range(wanted.key, zones.get(i));
-            for (BsonDocument other : zones.subList(0, i)) {
-                if (range.overlaps(Zones.range(wanted.key, other))) {
+        TreeMap<KeyRange, BsonDocument> earlier = new TreeMap<>();
+        for (BsonDocument zone : zones) {
+            KeyRange range = Zones.range(wanted.key, zone);
+            for (var other : Arrays.asList(earlier.floorEntry(range), earlier.higherEntry(range))) {
+                if (other != null && range.overlaps(other.getKey())) {
                     throw RANGE_OVERLAP_CONFLICT.because(
                             "The range of zone '%s' from %s to %s overlaps that of zone '%s'",
-                            zones.get(i).getString("tag").getValue(),
-                            zones.get(i).getDocument("min"),
-                            zones.get(i).getDocument("max"),
-                            other.getString("tag").getValue());
+                            zone.getString("tag").getValue(),
+                            zone.getDocument("min"),
+                            zone.getDocument("max"),
+                            other.getValue().getString("tag").getValue());
                 }
             }
+            earlier.put(range, zone);
         }
     }
 
@@ -164,15 +169,34 @@ public final class ReshardChunks {
      * @throws io.ostraka.core.error.CommandException 4952606 if the client wants more than there are keys for; 405 where a zone has no shard; 70 for an unknown shard
      */
     List<ReshardPlan.Part> parts(Operation operation) {
-        int chunks = (int) (wanted.chunks == 0 ? CHUNKS : Math.min(wanted.chunks, most()));
+        if (wanted.chunks == 0) {
+            return evenParts(operation);
+        }
+        int chunks = (int) Math.min(wanted.chunks, most());
         List<Distribution.Sample> samples = wanted.key.isHashed(0) ? List.of() : samples(chunks, operation);
         List<ReshardPlan.Part> parts = Distribution.of(wanted.key, chunks, samples, homes(), allowed());
-        if (wanted.chunks > 0 && parts.size() < wanted.chunks) {
+        if (parts.size() < wanted.chunks) {
             throw TOO_FEW_SPLIT_POINTS.because(
                     "Shard key %s has too few distinct values for %d chunks. Set numInitialChunks to at most %d.",
                     wanted.key, wanted.chunks, parts.size());
         }
         return parts;
+    }
+
+    private List<ReshardPlan.Part> evenParts(Operation operation) {
+        List<Distribution.Home> homes = homes();
+        List<List<Distribution.Home>> groups = new ArrayList<>(Zones.byZone(zones, homes));
+        homes.subList(zones.size(), homes.size()).forEach(assigned -> groups.add(List.of(assigned)));
+        List<Distribution.Sample> samples;
+        if (wanted.key.isHashed(0)) {
+            samples = List.of();
+        } else if (wanted.samplesPerChunk.isPresent()) {
+            samples = samples(Math.ceilDiv(CHUNKS, shards.size()) * shards.size(), operation);
+        } else {
+            samples = ProportionalSamples.collect(
+                    donors(), shards.size(), (donor, count) -> sample(donor, count, operation));
+        }
+        return EvenDistribution.of(wanted.key, CHUNKS, samples, groups, allowed());
     }
 
     private long most() {
@@ -184,6 +208,7 @@ public final class ReshardChunks {
         return most;
     }
 
+    /** Returns the ranges of the zones, followed by those of {@code shardDistribution}. */
     private List<Distribution.Home> homes() {
         List<Distribution.Home> homes = new ArrayList<>(Zones.homes(wanted.key, zones, shards));
         List<KeyRange> given = new ArrayList<>();
@@ -222,22 +247,28 @@ public final class ReshardChunks {
     }
 
     private List<Distribution.Sample> samples(int chunks, Operation operation) {
-        int count = (int) Math.min(SAMPLES_MAX, Math.max(1, chunks * wanted.samplesPerChunk));
-        List<Distribution.Sample> samples = new ArrayList<>();
-        Set<ShardId> owners = services.catalog()
+        // Fewer chunks keep the default sample size, or their sizes would be very uneven.
+        long perChunk = wanted.samplesPerChunk.orElse(Math.max(SAMPLES_PER_CHUNK, CHUNKS * SAMPLES_PER_CHUNK / chunks));
+        return donors().stream()
+                .map(donor -> sample(donor, chunks * perChunk, operation))
+                .toList();
+    }
+
+    private List<ShardId> donors() {
+        return List.copyOf(services.catalog()
                 .table(row.namespace())
                 .orElseThrow(() -> NAMESPACE_NOT_SHARDED.because(
                         "Collection '%s' was dropped during the operation", row.namespace()))
-                .shards();
-        for (ShardId shard : owners) {
-            BsonDocument reply = services.shards()
-                    .call(
-                            shard,
-                            new ReshardSampleRequest(row.namespace(), wanted.key, count).toBson(),
-                            operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis()));
-            ReshardSampleReply sample = ReshardSampleReply.parse(reply);
-            samples.add(new Distribution.Sample(sample.keys(), sample.documents()));
-        }
-        return samples;
+                .shards());
+    }
+
+    private Distribution.Sample sample(ShardId donor, long count, Operation operation) {
+        ReshardSampleReply sample = ReshardSampleReply.parse(services.shards()
+                .call(
+                        donor,
+                        new ReshardSampleRequest(row.namespace(), wanted.key, Math.clamp(count, 1, SAMPLES_MAX))
+                                .toBson(),
+                        operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis())));
+        return new Distribution.Sample(sample.keys(), sample.documents());
     }
 }
