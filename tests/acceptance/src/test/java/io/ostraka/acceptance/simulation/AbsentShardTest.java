@@ -2,6 +2,7 @@ package io.ostraka.acceptance.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import java.util.Locale;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -11,11 +12,12 @@ import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** The balancer continues with the other shards while one has no primary, or a slow migration. */
 class AbsentShardTest {
-    private static final Duration OUTAGE = Duration.ofSeconds(70);
+    private static final Duration OUTAGE = Duration.ofSeconds(50);
 
     private World world;
     private Client client;
@@ -42,21 +44,20 @@ class AbsentShardTest {
     }
 
     private void shard(String database, String primary, int chunks) {
-        admin("{enableSharding: '%s', primaryShard: '%s'}".formatted(database, primary));
-        admin("{shardCollection: '%s.c', key: {k: 1}}".formatted(database));
+        admin(String.format(Locale.ROOT, "{enableSharding: '%s', primaryShard: '%s'}", database, primary));
+        admin(String.format(Locale.ROOT, "{shardCollection: '%s.c', key: {k: 1}}", database));
         for (int k = 1; k < chunks; k++) {
-            admin("{split: '%s.c', middle: {k: %d}}".formatted(database, k));
+            admin(String.format(Locale.ROOT, "{split: '%s.c', middle: {k: %d}}", database, k));
         }
     }
 
     private void assign(String database, String shard) {
-        admin("{addShardToZone: '%s', zone: '%s'}".formatted(shard, shard));
-        admin("{updateZoneKeyRange: '%s.c', min: {k: {$minKey: 1}}, max: {k: {$maxKey: 1}}, zone: '%s'}"
-                .formatted(database, shard));
+        admin(String.format(Locale.ROOT, "{addShardToZone: '%s', zone: '%s'}", shard, shard));
+        admin(String.format(Locale.ROOT, "{updateZoneKeyRange: '%s.c', min: {k: {$minKey: 1}}, max: {k: {$maxKey: 1}}, zone: '%s'}", database, shard));
     }
 
     private int chunksOn(String shard) {
-        return client.all("config", BsonDocument.parse("{find: 'chunks', filter: {shard: '%s'}}".formatted(shard)))
+        return client.all("config", BsonDocument.parse(String.format(Locale.ROOT, "{find: 'chunks', filter: {shard: '%s'}}", shard)))
                 .size();
     }
 
@@ -97,7 +98,7 @@ class AbsentShardTest {
                             .equals("completed"));
             assertThat(chunksOn("shard3")).isZero();
             for (String namespace : List.of("zoned.c", "even.c")) {
-                BsonDocument status = admin("{balancerCollectionStatus: '%s'}".formatted(namespace));
+                BsonDocument status = admin(String.format(Locale.ROOT, "{balancerCollectionStatus: '%s'}", namespace));
                 assertThat(status.getBoolean("balancerCompliant").getValue()).isFalse();
                 assertThat(status.getString("firstComplianceViolation").getValue())
                         .isEqualTo("shardUnavailable");
@@ -143,13 +144,14 @@ class AbsentShardTest {
     }
 
     @Test
+    @Tag("long")
     void aSlowMigrationDoesNotDelayThoseOfOtherShards() throws Exception {
         simulate(_ -> {
             shard("slow", "shard0", 1);
             shard("fast", "shard1", 12);
             client.write(
                     "slow",
-                    BsonDocument.parse("{insert: 'c', documents: [{k: 0, pad: '%s'}]}".formatted("x".repeat(50_000))));
+                    BsonDocument.parse(String.format(Locale.ROOT, "{insert: 'c', documents: [{k: 0, pad: '%s'}]}", "x".repeat(50_000))));
             world.slowLargeWrites(2, Duration.ofSeconds(25));
             assign("slow", "shard2");
             assign("fast", "shard3");

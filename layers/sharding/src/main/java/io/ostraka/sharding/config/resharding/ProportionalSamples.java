@@ -54,7 +54,7 @@ final class ProportionalSamples {
         for (int i = 0; i < MAX_FURTHER_REQUESTS; i++) {
             Sample known = samples.getOrDefault(donor, new Sample(List.of(), 0));
             double needed = (double) target() * known.documents() / Math.max(1, allDocuments);
-            if (known.keys().size() >= Math.min(known.documents(), SUFFICIENT_SHARE * needed)
+            if (known.keys().size() >= Math.min((double) known.documents(), SUFFICIENT_SHARE * needed)
                     || !add(donor, (int) Math.ceil(needed) - known.keys().size())) {
                 return;
             }

@@ -62,8 +62,9 @@ class ProportionalSamplesTest {
         // zone.
         List<List<Home>> zones = zoned ? List.of(new ArrayList<>(), new ArrayList<>()) : List.of();
         for (int i = 0; zoned && i < 200; i++) {
-            double min = 0.1 + 0.8 * Math.pow(i / 2 / 100.0, 2);
-            double max = 0.1 + 0.8 * Math.pow((i / 2 + 1) / 100.0, 2);
+            int pair = i / 2;
+            double min = 0.1 + 0.8 * Math.pow(pair / 100.0, 2);
+            double max = 0.1 + 0.8 * Math.pow((pair + 1) / 100.0, 2);
             double middle = (min + max) / 2;
             zones.get(i % 2)
                     .add(
