@@ -29,13 +29,10 @@ final class ChunkIndex {
     private record Positions(List<byte[]> lowerBounds, List<ShardId> owners) {
         static Positions of(RoutingTable table) {
             Positions positions = new Positions(new ArrayList<>(table.size()), new ArrayList<>(table.size()));
-            byte[] end = table.key().highest();
-            for (byte[] next = table.key().lowest(); !Arrays.equals(next, end); ) {
-                Chunk chunk = table.chunkOf(next);
-                positions.lowerBounds.add(next);
+            table.changedSince(-1, table.key().lowest()).forEach(chunk -> {
+                positions.lowerBounds.add(chunk.range().min());
                 positions.owners.add(chunk.owner());
-                next = chunk.range().max();
-            }
+            });
             return positions;
         }
     }

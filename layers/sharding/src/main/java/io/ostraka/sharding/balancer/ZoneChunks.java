@@ -3,38 +3,70 @@ package io.ostraka.sharding.balancer;
 import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.WeakHashMap;
+import java.util.function.BiConsumer;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * The lower bounds of one collection's chunks by zone and shard, for all passes of a round. It reads the chunks at most
- * once, and not at all to count those of a collection without zones. Not thread-safe.
+ * One collection's chunks by zone and shard, for all passes of a round. It lists them only once a chunk has to move.
+ * Not thread-safe.
  */
 @NullMarked
 final class ZoneChunks {
+    private record Counts(List<Zone> zones, Map<Optional<String>, Map<ShardId, Integer>> chunks) {}
+
+    /** Spares idle rounds and status commands a scan of an unchanged table. An entry is collected with its table. */
+    private static final Map<RoutingTable, Counts> COUNTED = Collections.synchronizedMap(new WeakHashMap<>());
+
     private final ClusterState.Collection collection;
     private final Map<Optional<String>, Map<ShardId, List<byte[]>>> bounds = new HashMap<>();
+
+    private @Nullable Counts counts;
 
     ZoneChunks(ClusterState.Collection collection) {
         this.collection = collection;
     }
 
     int count(Optional<String> zone, ShardId shard) {
-        return bounds.isEmpty() && collection.zones().isEmpty()
+        if (!bounds.isEmpty()) {
+            return lowerBounds(zone, shard).size();
+        }
+        return collection.zones().isEmpty()
                 ? collection.table().chunksOf(shard)
-                : lowerBounds(zone, shard).size();
+                : counts().chunks().getOrDefault(zone, Map.of()).getOrDefault(shard, 0);
+    }
+
+    private Counts counts() {
+        if (counts == null) {
+            Counts known = COUNTED.get(collection.table());
+            if (known == null || !known.zones().equals(collection.zones())) {
+                Map<Optional<String>, Map<ShardId, Integer>> chunks = new HashMap<>();
+                scan((zone, chunk) ->
+                        chunks.computeIfAbsent(zone, _ -> new HashMap<>()).merge(chunk.owner(), 1, Integer::sum));
+                known = new Counts(collection.zones(), chunks);
+                COUNTED.put(collection.table(), known);
+            }
+            counts = known;
+        }
+        return counts;
     }
 
     /** Returns the bounds in key order. */
     List<byte[]> lowerBounds(Optional<String> zone, ShardId shard) {
         if (bounds.isEmpty()) {
-            read();
+            scan((name, chunk) -> group(name)
+                    .computeIfAbsent(chunk.owner(), _ -> new ArrayList<>())
+                    .add(chunk.range().min()));
         }
         return bounds.getOrDefault(zone, Map.of()).getOrDefault(shard, List.of());
     }
@@ -70,28 +102,20 @@ final class ZoneChunks {
         return bounds.computeIfAbsent(zone, _ -> new HashMap<>());
     }
 
-    /** Merges the chunks with the zone ranges, which are both in key order. */
-    private void read() {
+    /** Visits each chunk with its zone, by merging the chunks with the zone ranges. */
+    private void scan(BiConsumer<Optional<String>, Chunk> visitor) {
+        Deque<Zone> ahead = new ArrayDeque<>(collection.zones());
         RoutingTable table = collection.table();
-        Map<ShardId, List<byte[]>> unzoned = group(Optional.empty());
-        byte[] next = table.key().lowest();
-        for (Zone zone : collection.zones()) {
-            Map<ShardId, List<byte[]>> zoned = group(Optional.of(zone.name()));
-            while (Arrays.compareUnsigned(next, zone.range().max()) < 0) {
-                Chunk chunk = table.chunkOf(next);
-                next = add(zone.range().covers(chunk.range()) ? zoned : unzoned, chunk);
+        table.changedSince(-1, table.key().lowest()).forEach(chunk -> {
+            while (!ahead.isEmpty()
+                    && Arrays.compareUnsigned(
+                                    ahead.getFirst().range().max(),
+                                    chunk.range().max())
+                            < 0) {
+                ahead.removeFirst();
             }
-        }
-        byte[] end = table.key().highest();
-        while (Arrays.compareUnsigned(next, end) < 0) {
-            next = add(unzoned, table.chunkOf(next));
-        }
-    }
-
-    /** Returns the lower bound of the next chunk. */
-    private static byte[] add(Map<ShardId, List<byte[]>> group, Chunk chunk) {
-        group.computeIfAbsent(chunk.owner(), _ -> new ArrayList<>())
-                .add(chunk.range().min());
-        return chunk.range().max();
+            boolean covered = !ahead.isEmpty() && ahead.getFirst().range().covers(chunk.range());
+            visitor.accept(covered ? Optional.of(ahead.getFirst().name()) : Optional.empty(), chunk);
+        });
     }
 }

@@ -81,6 +81,22 @@ class ZonePolicyTest {
     }
 
     @Test
+    void countsFollowAChangeOfTheZones() {
+        ClusterState.Collection before =
+                collection(List.of(A, A, A), List.of(new Zone(new KeyRange(at(10), at(20)), "z")));
+        var after = new ClusterState.Collection(
+                before.table(),
+                before.bytes(),
+                100,
+                true,
+                true,
+                Set.of(),
+                List.of(new Zone(new KeyRange(KEY.lowest(), at(20)), "z")));
+        assertThat(new ZoneChunks(before).count(Optional.of("z"), A)).isOne();
+        assertThat(new ZoneChunks(after).count(Optional.of("z"), A)).isEqualTo(2);
+    }
+
+    @Test
     void aDrainKeepsChunksInAZoneWhoseOtherShardIsAbsent() {
         ClusterState state = new ClusterState(
                 List.of(

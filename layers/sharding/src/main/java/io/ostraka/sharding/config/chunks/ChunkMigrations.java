@@ -320,8 +320,7 @@ public final class ChunkMigrations {
             }
             Set<KeyRange> jumbo = moveJumbo
                     ? Set.of()
-                    : catalog.chunks(row.namespace()).stream()
-                            .filter(ChunkRow::jumbo)
+                    : catalog.jumboChunks(row.namespace()).stream()
                             .map(ChunkRow::range)
                             .collect(Collectors.toSet());
             boolean blocked = isBlocked(row)

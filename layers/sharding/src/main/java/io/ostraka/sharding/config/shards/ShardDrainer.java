@@ -181,8 +181,8 @@ public final class ShardDrainer {
                 collections.add(row.namespace().toString());
             } else {
                 chunks += here;
-                jumbo += services.catalog().chunks(row.namespace()).stream()
-                        .filter(chunk -> chunk.jumbo() && chunk.shard().equals(id))
+                jumbo += services.catalog().jumboChunks(row.namespace()).stream()
+                        .filter(chunk -> chunk.shard().equals(id))
                         .count();
             }
         }
