@@ -86,7 +86,11 @@ public enum DataFormat {
     /** The config servers send a routing table in pages, a past one as a difference, or only a shard's version. */
     PAGED_ROUTING(9),
     /** A drop, resharding or refinement can change the chunk documents after its commit. */
-    BATCHED_CHUNK_CHANGES(9);
+    BATCHED_CHUNK_CHANGES(9),
+    /** A resharding copies session records only before its switch, and a migration skips those that its recipient has. */
+    SELECTIVE_SESSION_COPIES(9),
+    /** A resharding donor that runs out of disk space can release its oplog. Earlier releases would continue after the gap. */
+    RELEASED_RESHARDING_OPLOG(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -88,20 +88,29 @@ public final class ReshardWriter {
      * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
      */
     public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
-        return write(batch -> batch.insertCloned(documents), progress, operation);
+        return write(batch -> batch.insertCloned(documents), progress, true, operation);
     }
 
     /** Applies the donor's changes in order, in several proposals if their index entries are large. The last stores the progress document. */
     public Written apply(List<CopiedChange> changes, RawDocument progress, Operation operation) {
+        return apply(changes, progress, true, operation);
+    }
+
+    /** Applies changes as {@link #apply} does, but proposes nothing for deletions that find no document. */
+    public Written applyIfEffective(List<CopiedChange> changes, RawDocument progress, Operation operation) {
+        return apply(changes, progress, false, operation);
+    }
+
+    private Written apply(List<CopiedChange> changes, RawDocument progress, boolean mustStore, Operation operation) {
         Iterator<CopiedChange> rest = changes.iterator();
         Written written = new Written(0, 0, 0, List.of());
         do {
-            written = written.plus(write(batch -> batch.takeUntilFull(rest), progress, operation));
+            written = written.plus(write(batch -> batch.takeUntilFull(rest), progress, mustStore, operation));
         } while (rest.hasNext());
         return written;
     }
 
-    private Written write(Consumer<Batch> evaluation, RawDocument progress, Operation operation) {
+    private Written write(Consumer<Batch> evaluation, RawDocument progress, boolean mustStore, Operation operation) {
         stream.progress.filter(name -> units.catalog().find(name).isEmpty()).ifPresent(name -> {
             var _ = collections.createImplicitly(name, operation);
         });
@@ -114,7 +123,8 @@ public final class ReshardWriter {
             try (KeyLookup _ = batch.equalIds) {
                 evaluation.accept(batch);
             }
-            stream.progress.filter(_ -> !batch.partial).ifPresent(name -> batch.store(name, progress));
+            boolean stores = !batch.partial && (mustStore || !unit.changes().isEmpty());
+            stream.progress.filter(_ -> stores).ifPresent(name -> batch.store(name, progress));
             unit.commit(operation);
             // Streams commit concurrently. Of two that insert one _id, the later one sees both documents here.
             batch.shared.addAll(sharedAmong(batch.insertedIds));

@@ -20,7 +20,7 @@ public final class CatchUpBatchSize {
     private int lastSkip;
 
     /** Returns the size for a request that arrives now. {@code usual} is the size on a fast network. */
-    synchronized int next(int usual, long after, int skip, long nanos) {
+    public synchronized int next(int usual, long after, int skip, long nanos) {
         long interval = nanos - sentNanos;
         // A recipient that repeats a request may have lacked the memory for the batch.
         if (interval > SHRINK_ABOVE_NANOS || (after == lastAfter && skip == lastSkip)) {
@@ -38,7 +38,7 @@ public final class CatchUpBatchSize {
         return factor;
     }
 
-    synchronized void sent(boolean full, long nanos) {
+    public synchronized void sent(boolean full, long nanos) {
         this.full = full;
         sentNanos = nanos;
     }

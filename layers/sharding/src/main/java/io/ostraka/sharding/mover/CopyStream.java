@@ -40,7 +40,7 @@ public abstract class CopyStream {
 
     private final Task task;
     private Optional<BsonBinary> sessionsAfter = Optional.empty();
-    private boolean sessionsCopied;
+    private volatile boolean sessionsCopied;
     private int failures;
 
     /**
@@ -65,7 +65,20 @@ public abstract class CopyStream {
 
     protected abstract BsonDocument cloneRequest(Optional<BsonBinary> after);
 
-    protected abstract BsonDocument catchUpRequest(CopyPosition from);
+    protected abstract BsonDocument catchUpRequest(CopyPosition from, boolean withSessions);
+
+    /** Whether session records are copied now. Whenever this becomes true, all are copied again. */
+    protected boolean needsSessions() {
+        return true;
+    }
+
+    /** Reports that all session records have been stored. */
+    protected void sessionsStored() {}
+
+    /** Whether the session records are complete up to any {@link #position} that was read before this call. */
+    protected final boolean hasSessions() {
+        return sessionsCopied;
+    }
 
     /** Returns the position after the last batch that has committed. */
     protected abstract CopyPosition position();
@@ -101,12 +114,13 @@ public abstract class CopyStream {
                 if (failures > 0) {
                     fetching.sleep(RETRY_DELAY);
                 }
-                if (!sessionsCopied) {
+                boolean withSessions = needsSessions();
+                if (withSessions && !sessionsCopied) {
                     copySessions();
                 } else if (!position().cloned()) {
                     cloneDocuments();
                 } else {
-                    catchUp();
+                    catchUp(withSessions);
                 }
                 failures = 0;
             } catch (CommandException e) {
@@ -152,7 +166,10 @@ public abstract class CopyStream {
         SessionBatch batch = SessionBatch.parse(call(sessionsRequest(sessionsAfter), fetching));
         sessions.merge(batch.sessions());
         sessionsAfter = batch.after().or(() -> sessionsAfter);
-        sessionsCopied = batch.done();
+        if (batch.done()) {
+            sessionsCopied = true;
+            sessionsStored();
+        }
     }
 
     /** Fetches a batch while the previous one is written, unless either shard is yielding to clients. */
@@ -188,9 +205,13 @@ public abstract class CopyStream {
         return CloneBatch.parse(call(cloneRequest(from.after()), fetching));
     }
 
-    private void catchUp() {
+    private void catchUp(boolean withSessions) {
+        if (!withSessions) {
+            sessionsCopied = false;
+            sessionsAfter = Optional.empty();
+        }
         CopyPosition from = position();
-        CatchUpBatch batch = CatchUpBatch.parse(call(catchUpRequest(from), fetching));
+        CatchUpBatch batch = CatchUpBatch.parse(call(catchUpRequest(from, withSessions), fetching));
         // The position is stored with the changes, so the session records must be written first.
         sessions.merge(batch.sessions());
         applyChanges(batch, from.advance(batch));

@@ -22,6 +22,7 @@ import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.write.WriteUnits;
 import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
@@ -46,6 +47,7 @@ final class MigrationFeed extends CopyFeed {
 
     private final CopyJobs jobs;
     private final Snapshots snapshots;
+    private final WriteUnits units;
     private final MovePlan plan;
     private final KeyRange range;
     private final Pull pull;
@@ -69,6 +71,7 @@ final class MigrationFeed extends CopyFeed {
         super(jobs, source, plan.namespace(), plan.uuid(), false);
         this.jobs = jobs;
         snapshots = source.snapshots();
+        units = source.units();
         this.plan = plan;
         this.range = range;
         this.pull = pull;
@@ -155,13 +158,57 @@ final class MigrationFeed extends CopyFeed {
         return awaitChanges(
                 request.after(),
                 request.skip(),
-                catchUpSize,
                 poll,
                 batch -> {
                     recordCatchUp(batch);
                     return !request.drained() && batch.reachesCriticalSection();
                 },
                 operation);
+    }
+
+    /**
+     * Returns the changes after a position, waiting for the first one until {@code poll} passes.
+     *
+     * @param isUrgent sees every batch that is read, and returns whether to send it even if it is empty
+     */
+    private CatchUpBatch awaitChanges(
+            long after, int skip, Deadline poll, Predicate<CatchUpBatch> isUrgent, Operation operation) {
+
+        int maxBytes = catchUpSize.next(
+                jobs.limits().rowsBytes(), after, skip, jobs.clock().nanos());
+        long from = after;
+        while (true) {
+            CompletableFuture<Void> changed = pull.nextChange();
+            CatchUpBatch batch = read(from, from == after ? skip : 0, maxBytes);
+            if (isUrgent.test(batch) || !batch.isEmpty() || poll.hasPassed()) {
+                catchUpSize.sent(batch.more(), jobs.clock().nanos());
+                return batch;
+            }
+            from = batch.upTo();
+            CompletableFuture<Void> written = snapshots.progress().reaches(from + 1);
+            try {
+                var _ = operation.waitFor(CompletableFuture.anyOf(changed, written), poll.nanosLeft());
+            } finally {
+                written.cancel(false);
+            }
+        }
+    }
+
+    private CatchUpBatch read(long after, int skip, int maxBytes) {
+        try (Snapshot snapshot = snapshots.open()) {
+            CollectionEntry collection = collection(snapshot, plan.namespace(), plan.uuid());
+            return OplogBatch.read(
+                            snapshot,
+                            plan.uuid(),
+                            after,
+                            skip,
+                            maxBytes,
+                            sessions(),
+                            jobs.limits(),
+                            units.format(),
+                            (batch, entry) -> translate(snapshot, collection, entry, batch))
+                    .finish(pull.blockedAt());
+        }
     }
 
     private void recordCatchUp(CatchUpBatch batch) {
@@ -177,24 +224,14 @@ final class MigrationFeed extends CopyFeed {
                 batch.upTo(), batch.more(), changes, oplogEnd, jobs.clock().nanos()));
     }
 
-    @Override
-    public SessionBatch sessions(Optional<RecordId> after) {
+    /** Returns the next session records, except those that the recipient is known to have. */
+    SessionBatch sessions(Optional<RecordId> after, Predicate<RecordId> stored) {
         pull.heard(jobs.clock().nanos());
-        return super.sessions(after);
+        return sessions().batchAfter(after, stored, _ -> false);
     }
 
-    @Override
-    protected long blockedAt() {
-        return pull.blockedAt();
-    }
-
-    @Override
-    protected CompletableFuture<Void> nextChange() {
-        return pull.nextChange();
-    }
-
-    @Override
-    protected void translate(Snapshot snapshot, CollectionEntry collection, OplogRow row, OplogBatch batch) {
+    /** Adds the changes that an oplog entry causes on the recipient. */
+    private void translate(Snapshot snapshot, CollectionEntry collection, OplogRow row, OplogBatch batch) {
         ShardKey key = key(collection);
         OplogRow.Header header = row.header();
 

@@ -177,7 +177,7 @@ final class MigrationStream extends CopyStream {
     }
 
     @Override
-    protected BsonDocument catchUpRequest(CopyPosition from) {
+    protected BsonDocument catchUpRequest(CopyPosition from, boolean withSessions) {
         return new MoveRowsRequest(migration.id(), from.upTo(), from.skip(), state.isDrained(), documents).toBson();
     }
 

@@ -112,7 +112,7 @@ public final class Mover implements AutoCloseable {
                 CommandSpec.internal(
                                 MoveSessionsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveSessionsRequest::parse)
                         .handleRaw((request, _) -> feed(request.plan())
-                                .sessions(request.afterRecord())
+                                .sessions(request.afterRecord(), _ -> false)
                                 .toRaw()),
                 CommandSpec.internal(
                                 SessionPartsRequest.NAME, CommandRequirements.Kind.CONTROL, SessionPartsRequest::parse)

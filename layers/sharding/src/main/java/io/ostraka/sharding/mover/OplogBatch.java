@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.view.OplogReader;
@@ -35,7 +36,7 @@ public final class OplogBatch {
     private int skip;
     private boolean more;
 
-    private OplogBatch(SessionFeed.OfRows sessions) {
+    public OplogBatch(SessionFeed.OfRows sessions) {
         this.sessions = sessions;
     }
 
@@ -63,15 +64,13 @@ public final class OplogBatch {
             long time = after;
             for (Optional<OplogRow> next = reader.next(); next.isPresent(); next = reader.next()) {
                 OplogRow entry = next.get();
-                boolean full = batch.bytes + batch.sessions.bytes() >= maxBytes
-                        || scanned >= limits.rowsScanned()
-                        || batch.supersededBytes >= MAX_SUPERSEDED_BYTES;
+                boolean full = batch.isFull(maxBytes) || scanned >= limits.rowsScanned();
                 if (full && entry.time() != time) {
                     batch.upTo = time;
                     batch.more = true;
                     return batch;
                 }
-                if (maySplit && batch.bytes >= maxBytes) {
+                if (maySplit && batch.isFullOfDocuments(maxBytes)) {
                     batch.upTo = time - 1;
                     batch.skip = entry.number();
                     batch.more = true;
@@ -81,9 +80,7 @@ public final class OplogBatch {
                 scanned++;
                 if (isWriteTo(collection, entry.header())) {
                     translator.accept(batch, entry);
-                } else if (entry.header().kind() == OplogRow.Kind.NOOP
-                        && entry.header().collection().equals(Optional.of(collection))) {
-                    // An upsert that inserted on another shard left only its result here.
+                } else if (isResultIn(collection, entry.header())) {
                     batch.addSession(entry.header());
                 }
             }
@@ -92,7 +89,23 @@ public final class OplogBatch {
         }
     }
 
-    private static boolean isWriteTo(UUID collection, OplogRow.Header header) {
+    /** Whether the batch must end before the next proposal. */
+    public boolean isFull(int maxBytes) {
+        return bytes + sessions.bytes() >= maxBytes || supersededBytes >= MAX_SUPERSEDED_BYTES;
+    }
+
+    /** Whether the batch must end even inside a proposal. */
+    public boolean isFullOfDocuments(int maxBytes) {
+        return bytes >= maxBytes;
+    }
+
+    /** Whether an entry is the result of an upsert that inserted on another shard. */
+    public static boolean isResultIn(UUID collection, OplogRow.Header header) {
+        return header.kind() == OplogRow.Kind.NOOP && header.collection().equals(Optional.of(collection));
+    }
+
+    /** Whether an entry is a write to a collection's documents, other than by a migration. */
+    public static boolean isWriteTo(UUID collection, OplogRow.Header header) {
         return header.collection().filter(collection::equals).isPresent()
                 && header.recordId().isPresent()
                 && !header.moved();
@@ -102,9 +115,13 @@ public final class OplogBatch {
     public void putWritten(OplogRow.Header entry, RawDocument document) {
         if (entry.kind() == OplogRow.Kind.INSERT) {
             put(document);
-            return;
+        } else {
+            putUpdated(entry.recordId().orElseThrow(), document);
         }
-        var record = entry.recordId().orElseThrow();
+    }
+
+    /** Adds an updated document, and drops its previous update. */
+    public void putUpdated(RecordId record, RawDocument document) {
         if (changes.remove(record) instanceof CopiedChange.Put(var superseded)) {
             bytes -= superseded.size();
             supersededBytes += superseded.size();
@@ -130,7 +147,17 @@ public final class OplogBatch {
         header.statement().ifPresent(sessions::add);
     }
 
+    /** Adds the session record of a statement. */
+    public void addSession(OplogRow.Statement statement) {
+        sessions.add(statement);
+    }
+
     CatchUpBatch finish(long blockedAt) {
+        return finish(upTo, skip, more, blockedAt);
+    }
+
+    /** Returns the batch, which ends at the given position. */
+    public CatchUpBatch finish(long upTo, int skip, boolean more, long blockedAt) {
         return new CatchUpBatch(List.copyOf(changes.values()), sessions.records(), upTo, skip, more, blockedAt);
     }
 }

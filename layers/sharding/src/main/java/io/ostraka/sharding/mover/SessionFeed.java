@@ -21,6 +21,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.function.Predicate;
 import org.bson.BsonBinary;
 
 /** The records of retryable writes that changed a collection, as a donor sends them to whoever takes its documents. */
@@ -42,8 +43,14 @@ public final class SessionFeed {
         this.collection = collection;
     }
 
-    /** Returns the next records in storage order. Later changes to them are sent with the oplog entries. */
-    SessionBatch batchAfter(Optional<RecordId> after) {
+    /**
+     * Returns the next records in storage order. Later changes to them are sent with the oplog entries.
+     *
+     * @param stored selects the records that the recipient already has
+     * @param superseding selects the records of other collections whose txnNumber the recipient needs
+     */
+    public SessionBatch batchAfter(
+            Optional<RecordId> after, Predicate<RecordId> stored, Predicate<SessionRecord> superseding) {
         List<RawDocument> records = new ArrayList<>();
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
@@ -56,11 +63,16 @@ public final class SessionFeed {
                     on = rows.next();
                     while (on && bytes < limits.pageBytes() && records.size() < SESSIONS_MAX) {
                         last = Optional.of(rows.id());
-                        SessionRecord record = SessionRecord.of(rows.document());
-                        if (record.collections().contains(collection)) {
-                            RawDocument raw = encode(snapshot, record);
-                            records.add(raw);
-                            bytes += raw.size();
+                        if (!stored.test(rows.id())) {
+                            SessionRecord record = SessionRecord.of(rows.document());
+                            boolean concerns = record.collections().contains(collection);
+                            if (concerns || (!toSelf && superseding.test(record))) {
+                                records.add(
+                                        concerns
+                                                ? encode(snapshot, record)
+                                                : record.withoutResults().toRaw());
+                                bytes += records.getLast().size();
+                            }
                         }
                         on = rows.next();
                     }

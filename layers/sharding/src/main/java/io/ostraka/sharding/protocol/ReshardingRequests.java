@@ -257,8 +257,13 @@ public final class ReshardingRequests {
         }
     }
 
-    /** Recipient to donor: fetches a batch of oplog entries. It will never need those up to {@code stored}, unless that is 0. */
-    public record ReshardRowsRequest(UUID plan, ShardId to, long after, int skip, long stored) {
+    /**
+     * Recipient to donor: fetches a batch of oplog entries.
+     *
+     * @param stored the time up to which it will never need entries again, or 0
+     * @param withSessions whether it needs their session records; false only from data format 9
+     */
+    public record ReshardRowsRequest(UUID plan, ShardId to, long after, int skip, long stored, boolean withSessions) {
         public static final String NAME = "_shardsvrReshardRows";
 
         public static ReshardRowsRequest parse(Fields fields) {
@@ -267,13 +272,17 @@ public final class ReshardingRequests {
                     new ShardId(fields.requiredString("to")),
                     fields.wholeNumber("after", 0),
                     Math.toIntExact(fields.wholeNumber("skip", 0)),
-                    fields.wholeNumber("stored", 0));
+                    fields.wholeNumber("stored", 0),
+                    fields.bool("withSessions", true));
         }
 
         public BsonDocument toBson() {
             BsonDocument command = new BsonDocument(NAME, new BsonBinary(plan))
                     .append("to", new BsonString(to.name()))
                     .append("after", new BsonInt64(after));
+            if (!withSessions) {
+                command.append("withSessions", BsonBoolean.FALSE);
+            }
             if (stored != 0) {
                 command.append("stored", new BsonInt64(stored));
             }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.reshard;
 
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -10,6 +11,8 @@ import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CloneBatchSize;
 import io.ostraka.sharding.mover.CloneLimit;
+import io.ostraka.sharding.mover.CopyJobs;
+import io.ostraka.sharding.mover.CopySource;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -23,7 +26,14 @@ final class DonorOperation {
     private static final long SCAN_STEP_BYTES = 4 << 20;
     private static final long SCAN_WINDOW_BYTES = 16 << 20;
 
+    /** Each release rewrites the donor's document, which holds the plan. */
+    private static final long RELEASE_MILLIS = 10_000;
+
+    private final Clock clock;
     private final ReshardPlan plan;
+    private final SharedOplog oplog;
+    private final WaitingPulls pulls;
+    private final Map<ShardId, Boolean> withSessions = new ConcurrentHashMap<>();
     private final Optional<SharedScan> sharedScan;
     private final Map<ShardId, KeyRanges> ranges = new HashMap<>();
     private final Map<ShardId, CloneBatchSize> batchSizes = new ConcurrentHashMap<>();
@@ -32,14 +42,19 @@ final class DonorOperation {
     private final Map<ShardId, Long> storedPositions = new HashMap<>();
     private final CloneLimit cloneLimit = new CloneLimit();
     private long releasedUpTo;
+    private Deadline nextRelease;
     private final Signal signal = new Signal();
     private volatile long blockedAt = -1;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
 
     /** Creates the state. That of a trial lasts for one request, so it shares no scan. */
-    DonorOperation(ReshardPlan plan, boolean trial, Clock clock) {
+    DonorOperation(ReshardPlan plan, boolean trial, CopyJobs jobs, CopySource source) {
+        clock = jobs.clock();
+        nextRelease = Deadline.in(clock, 0);
         this.plan = plan;
         RoutingTable table = plan.table();
+        oplog = new SharedOplog(plan, table, source);
+        pulls = new WaitingPulls(jobs.term(), source.snapshots(), oplog);
         plan.recipients().forEach(shard -> ranges.put(shard, table.rangesOf(shard)));
         sharedScan = trial || ranges.size() == 1
                 ? Optional.empty()
@@ -53,6 +68,19 @@ final class DonorOperation {
 
     Optional<SharedScan> sharedScan() {
         return sharedScan;
+    }
+
+    SharedOplog oplog() {
+        return oplog;
+    }
+
+    WaitingPulls pulls() {
+        return pulls;
+    }
+
+    /** Records a request for oplog entries. Returns whether it is the recipient's first, or differs in its need for sessions. */
+    boolean startsPhase(ShardId recipient, boolean needsSessions) {
+        return !Boolean.valueOf(needsSessions).equals(withSessions.put(recipient, needsSessions));
     }
 
     ReshardPlan plan() {
@@ -106,9 +134,12 @@ final class DonorOperation {
         signal.signalAll();
     }
 
-    /** Records a recipient's durable oplog position. Returns the earliest one of all recipients, if that has advanced. */
+    /** Records a recipient's durable oplog position. Returns the earliest one of all recipients, if that has advanced and a release is due. */
     synchronized OptionalLong acknowledge(ShardId recipient, long stored) {
         storedPositions.merge(recipient, stored, Math::max);
+        if (!nextRelease.hasPassed()) {
+            return OptionalLong.empty();
+        }
         long earliest = ranges.keySet().stream()
                 .mapToLong(shard -> storedPositions.getOrDefault(shard, 0L))
                 .min()
@@ -117,6 +148,7 @@ final class DonorOperation {
             return OptionalLong.empty();
         }
         releasedUpTo = earliest;
+        nextRelease = Deadline.in(clock, RELEASE_MILLIS);
         return OptionalLong.of(earliest);
     }
 }

@@ -50,6 +50,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     private final CopyTarget target;
     private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
+    private final BooleanSupplier switching;
     private final Task scanner;
     private final Signal signal = new Signal();
     private final ReentrantLock suspectsLock = new ReentrantLock();
@@ -63,7 +64,13 @@ final class RecipientOperation implements ReshardStream.Owner {
     private volatile boolean stopped;
 
     RecipientOperation(
-            CopyJobs jobs, CopyTarget target, ShardClients peers, ReshardReceiveRequest request, ShardId self) {
+            CopyJobs jobs,
+            CopyTarget target,
+            ShardClients peers,
+            ReshardReceiveRequest request,
+            ShardId self,
+            BooleanSupplier switching) {
+        this.switching = switching;
         this.jobs = jobs;
         this.target = target;
         this.request = request;
@@ -136,6 +143,11 @@ final class RecipientOperation implements ReshardStream.Owner {
     }
 
     @Override
+    public boolean isSwitching() {
+        return switching.getAsBoolean();
+    }
+
+    @Override
     public void advanced(List<BsonValue> duplicates) {
         duplicates.forEach(this::suspect);
         signal.signalAll();
@@ -183,9 +195,9 @@ final class RecipientOperation implements ReshardStream.Owner {
         scanner.stop();
     }
 
-    /** Whether the clone and its scan for duplicates have finished. */
+    /** Whether the clone and its scan for duplicates have finished, and the session records are copied if they are due. */
     boolean isCloned() {
-        return scanned;
+        return scanned && streams.stream().noneMatch(ReshardStream::lacksSessions);
     }
 
     private boolean isCaughtUp() {

@@ -104,7 +104,7 @@ public final class ReshardDonor {
                     .orElseThrow(() -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id))
                     .plan();
             jobs.counters().reshards(plan.namespace());
-            return new DonorOperation(plan, /* trial= */ false, jobs.clock());
+            return new DonorOperation(plan, /* trial= */ false, jobs, source);
         });
     }
 
@@ -116,7 +116,7 @@ public final class ReshardDonor {
     /** Returns a feed for one batch of a dry run, which stores nothing on the donor. */
     ReshardFeed trialFeed(ReshardPlan plan, ShardId recipient, ShardId self) {
         return new ReshardFeed(
-                jobs, source, new DonorOperation(plan, /* trial= */ true, jobs.clock()), recipient, self);
+                jobs, source, new DonorOperation(plan, /* trial= */ true, jobs, source), recipient, self);
     }
 
     /** Becomes a donor if this shard owns chunks. From then on the oplog keeps what the clone may miss. */

@@ -1,19 +1,16 @@
 package io.ostraka.sharding.reshard;
 
-import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.node.apply.OplogImages;
 import io.ostraka.node.catalog.CollectionEntry;
-import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.layout.RecordSpan;
-import io.ostraka.node.layout.StoredRecord;
-import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.sharding.mover.CatchUpBatchSize;
 import io.ostraka.sharding.mover.CatchUpLag;
 import io.ostraka.sharding.mover.CopyFeed;
 import io.ostraka.sharding.mover.CopyJobs;
@@ -21,7 +18,10 @@ import io.ostraka.sharding.mover.CopySource;
 import io.ostraka.sharding.mover.OplogBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
-import java.util.List;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
+import io.ostraka.sharding.reshard.SharedOplog.Position;
+import io.ostraka.sharding.reshard.SharedOplog.Segment;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonBinary;
@@ -35,6 +35,8 @@ final class ReshardFeed extends CopyFeed {
 
     /** One request is open for each pair of shards. This keeps a donor's rate of empty replies constant as recipients are added. */
     private static final long POLL_MILLIS_PER_RECIPIENT = 30;
+
+    private record Read(CatchUpBatch batch, boolean concernsRecipient) {}
 
     private final CopyJobs jobs;
     private final CopySource source;
@@ -64,28 +66,98 @@ final class ReshardFeed extends CopyFeed {
         return cloneBatch(after, donor.batchSize(recipient));
     }
 
-    CatchUpBatch changes(long after, int skip, Operation operation) {
+    /**
+     * Returns the next session records. A session that has moved on to another collection since the resharding began sends its
+     * txnNumber, so that the recipient rejects a delayed attempt of its earlier write.
+     */
+    SessionBatch sessions(Optional<RecordId> after) {
+        return sessions()
+                .batchAfter(
+                        after,
+                        _ -> false,
+                        record -> record.wallMillis() >= donor.plan().wallMillis());
+    }
+
+    /** Returns the recipient's next changes. At the end of the oplog, it waits for one that concerns the recipient. */
+    CatchUpBatch changes(ReshardRowsRequest request, Operation operation) {
         donor.sharedScan().ifPresent(shared -> shared.remove(recipient));
-        Deadline poll = operation
-                .deadline()
-                .atMost(
-                        donor.plan().isRevert()
-                                ? MAX_POLL_MILLIS
-                                : Math.max(
-                                        jobs.limits().pollMillis(),
-                                        Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount())));
-        CatchUpBatch changes = awaitChanges(
-                after,
-                skip,
-                donor.catchUpSize(recipient),
-                poll,
-                batch -> batch.blockedAt() > after && batch.reachesCriticalSection(),
-                operation);
+        donor.oplog().requested(recipient, new Position(request.after() + 1, request.skip()));
+        CatchUpBatchSize size = donor.catchUpSize(recipient);
+        int maxBytes = size.next(
+                jobs.limits().rowsBytes(),
+                request.after(),
+                request.skip(),
+                jobs.clock().nanos());
+        // The coordinator waits for a recipient's first batch, and for its first one with session records.
+        boolean awaited = donor.startsPhase(recipient, request.withSessions());
+        CompletableFuture<Void> blocking = donor.signal().next();
+        Read read = read(request, maxBytes);
+        CatchUpBatch changes = read.batch();
+        boolean drains = changes.blockedAt() > request.after() && changes.reachesCriticalSection();
+        if (!awaited && !drains && !read.concernsRecipient() && !changes.more()) {
+            donor.pulls()
+                    .await(
+                            recipient,
+                            changes.upTo(),
+                            blocking,
+                            operation.deadline().atMost(pollMillis()),
+                            operation);
+            changes = read(request, maxBytes).batch();
+        }
+        size.sent(changes.more(), jobs.clock().nanos());
         // A retained layout follows the collection until the resharding is finalized, however far behind it is.
         if (!donor.plan().isRevert()) {
             checkLag(changes);
         }
         return changes;
+    }
+
+    private long pollMillis() {
+        return donor.plan().isRevert()
+                ? MAX_POLL_MILLIS
+                : Math.max(
+                        jobs.limits().pollMillis(),
+                        Math.min(MAX_POLL_MILLIS, POLL_MILLIS_PER_RECIPIENT * donor.recipientCount()));
+    }
+
+    private Read read(ReshardRowsRequest request, int maxBytes) {
+        // Read before the snapshot opens, so that a batch that reaches the snapshot's end also reaches this time.
+        long blockedAt = donor.blockedAt();
+        boolean maySplit = DataFormat.SPLIT_CATCH_UP.isAllowedIn(source.units().format());
+        try (Snapshot snapshot = source.snapshots().open()) {
+            OplogBatch batch = new OplogBatch(sessions().new OfRows(snapshot));
+            Position end = Position.after(snapshot.time());
+            Position position = new Position(request.after() + 1, request.skip());
+            Deadline limit = Deadline.in(jobs.clock(), MAX_POLL_MILLIS);
+            boolean concerns = false;
+            long time = position.time();
+            while (position.isBefore(end)) {
+                Segment segment = donor.oplog().segmentAt(position, snapshot);
+                for (RoutedEntry entry : segment.entries()) {
+                    Position at = Position.of(entry);
+                    if (at.isBefore(position) || !at.isBefore(end)) {
+                        continue;
+                    }
+                    boolean sameProposal = entry.time() == time;
+                    if (sameProposal ? maySplit && batch.isFullOfDocuments(maxBytes) : batch.isFull(maxBytes)) {
+                        return new Read(
+                                batch.finish(entry.time() - 1, sameProposal ? entry.number() : 0, true, blockedAt),
+                                concerns);
+                    }
+                    time = entry.time();
+                    concerns |= entry.concerns(recipient);
+                    entry.addTo(batch, recipient);
+                    if (request.withSessions()) {
+                        entry.statement().ifPresent(batch::addSession);
+                    }
+                }
+                position = segment.to();
+                if (limit.hasPassed() && position.isBefore(end)) {
+                    return new Read(batch.finish(position.time() - 1, position.number(), true, blockedAt), concerns);
+                }
+            }
+            return new Read(batch.finish(Math.max(request.after(), snapshot.time()), 0, false, blockedAt), concerns);
+        }
     }
 
     private void checkLag(CatchUpBatch batch) {
@@ -117,47 +189,5 @@ final class ReshardFeed extends CopyFeed {
     private Optional<SharedScan> sharedScan(CollectionEntry collection) {
         return donor.sharedScan()
                 .filter(_ -> !RecordSpan.isSortedBy(collection, donor.plan().key()));
-    }
-
-    /** An entry does not show the document's previous value of the new key, so all other recipients get a deletion. */
-    @Override
-    protected void translate(Snapshot snapshot, CollectionEntry collection, OplogRow entry, OplogBatch batch) {
-        batch.addSession(entry.header());
-        if (OplogImages.isSuperseded(snapshot.store(), collection.ident(), entry)) {
-            return;
-        }
-        RawCursor id = entry.header().documentKey().orElseThrow().find("_id");
-        // Migrations can bring two documents with one _id to a shard. A deletion must not remove both from the copy.
-        List<StoredRecord> current = Lookup.isUnique(collection)
-                ? List.of()
-                : Lookup.all(snapshot, collection, collection.collation().key(id));
-        if (current.size() > 1) {
-            throw RecipientOperation.sameId(donor.plan().namespace(), id.value());
-        }
-
-        Optional<RawDocument> written = entry.after().filter(this::isForRecipient);
-        if (written.isPresent()) {
-            batch.putWritten(entry.header(), written.get());
-        } else {
-            batch.delete(id);
-            current.stream()
-                    .map(StoredRecord::document)
-                    .filter(this::isForRecipient)
-                    .forEach(batch::put);
-        }
-    }
-
-    @Override
-    protected long blockedAt() {
-        return donor.blockedAt();
-    }
-
-    @Override
-    protected CompletableFuture<Void> nextChange() {
-        return donor.signal().next();
-    }
-
-    private boolean isForRecipient(RawDocument document) {
-        return ranges.contains(donor.plan().key().keyOf(document));
     }
 }

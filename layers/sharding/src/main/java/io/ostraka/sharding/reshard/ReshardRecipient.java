@@ -29,6 +29,7 @@ import io.ostraka.sharding.state.ReshardRecipientDocument;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
@@ -50,6 +51,8 @@ public final class ReshardRecipient implements AutoCloseable {
     private final Ids ids;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
+    /** The operations that are about to block writes, and so need the session records. */
+    private final Set<UUID> switching = ConcurrentHashMap.newKeySet();
     /** Serializes the start and the cleanup of operations. */
     private final ReentrantLock beginning = new ReentrantLock();
 
@@ -72,6 +75,16 @@ public final class ReshardRecipient implements AutoCloseable {
 
     ShardId self() {
         return identity.get().orElseThrow().shard();
+    }
+
+    /** Makes an operation copy the session records, and keep them current. */
+    void expectSwitch(UUID id) {
+        switching.add(id);
+    }
+
+    /** Lets a retained layout follow without session records again. */
+    void expectNoSwitch(UUID id) {
+        switching.remove(id);
     }
 
     /** Starts or resumes the copy if it is not running, and waits briefly for it to catch up. */
@@ -129,7 +142,8 @@ public final class ReshardRecipient implements AutoCloseable {
             if (!plan.isRevert()) {
                 createCopy(request, operation);
             }
-            RecipientOperation copy = new RecipientOperation(jobs, target, peers.shards(), request, self());
+            RecipientOperation copy = new RecipientOperation(
+                    jobs, target, peers.shards(), request, self(), () -> switching.contains(plan.id()));
             copy.start();
             copies.put(plan.id(), copy);
             return copy;
@@ -171,6 +185,7 @@ public final class ReshardRecipient implements AutoCloseable {
             throw RESHARDING_CRITICAL_SECTION_TIMEOUT.because(
                     "Resharding operation %s is not running on this shard", id);
         }
+        expectSwitch(id); // A new primary has not seen the verification.
         copy.awaitDrained(at, Deadline.in(jobs.clock(), millis), operation);
         return totals(copy.request().plan()).all().putInto(new BsonDocument());
     }
@@ -180,6 +195,7 @@ public final class ReshardRecipient implements AutoCloseable {
         operation.awaitLock(beginning, BEGINNING_NANOS);
         try {
             RecipientOperation copy = copies.remove(plan.id());
+            expectNoSwitch(plan.id());
             if (copy != null) {
                 copy.stop();
             }

@@ -2,6 +2,7 @@ package io.ostraka.sharding.reshard;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -36,11 +37,16 @@ import org.jspecify.annotations.NullMarked;
 final class ReshardStream extends CopyStream {
     private static final int MAX_FAILURES = 50;
 
-    /** How often a retained layout stores and reports its position, so that the donor can truncate its oplog. */
+    /** How often a stream stores and reports its position, so that the donor can truncate its oplog. */
     private static final long ACKNOWLEDGE_MILLIS = 10_000;
+    /** Keeps a recipient's rate of such writes constant as donors are added. */
+    private static final long ACKNOWLEDGE_MILLIS_PER_DONOR = 1_000;
 
     /** The operation that the stream belongs to. */
     interface Owner {
+        /** Whether the critical section is near. */
+        boolean isSwitching();
+
         /** Reports progress, and the {@code _id}s that another donor's document also had. */
         void advanced(List<BsonValue> duplicates);
 
@@ -59,6 +65,11 @@ final class ReshardStream extends CopyStream {
     private final CatchUpPace pace = new CatchUpPace();
     private volatile CopyPosition position;
     private volatile boolean caughtUp;
+    /** Whether the last batch came with session records. */
+    private volatile boolean followsSessions;
+
+    private final long acknowledgeMillis;
+    private boolean requestedSessions;
     private long requestedSeconds;
     private long acknowledged;
     private Deadline nextAcknowledgment;
@@ -92,7 +103,10 @@ final class ReshardStream extends CopyStream {
                         donorIndex,
                         request.donors().size(),
                         donor.ownership()));
-        nextAcknowledgment = Deadline.in(jobs.clock(), ACKNOWLEDGE_MILLIS);
+        acknowledgeMillis = Math.max(
+                ACKNOWLEDGE_MILLIS,
+                ACKNOWLEDGE_MILLIS_PER_DONOR * request.donors().size());
+        nextAcknowledgment = Deadline.in(jobs.clock(), acknowledgeMillis);
         try (Snapshot snapshot = target.snapshots().open()) {
             position = StoredRows.all(snapshot, progress).stream()
                     .findFirst()
@@ -113,14 +127,31 @@ final class ReshardStream extends CopyStream {
         return position.cloned();
     }
 
-    /** Whether every write of the donor up to a time has been applied. */
+    /** Whether every write of the donor up to a time has been applied, with its session record. */
     boolean hasReached(long time) {
-        return isCloned() && position.upTo() >= time;
+        return isCloned() && position.upTo() >= time && hasSessions();
+    }
+
+    boolean lacksSessions() {
+        return needsSessions() && !hasSessions();
+    }
+
+    /** A retry can reach any recipient, so each needs all records. Copying them once is cheaper than following every write. */
+    @Override
+    protected boolean needsSessions() {
+        return owner.isSwitching()
+                || !DataFormat.SELECTIVE_SESSION_COPIES.isAllowedIn(
+                        target.units().format());
+    }
+
+    @Override
+    protected void sessionsStored() {
+        owner.advanced(List.of());
     }
 
     /** Whether the last batch reached the end of the donor's oplog, or the stream stays close to it. */
     boolean isCaughtUp() {
-        return caughtUp;
+        return caughtUp && (followsSessions || !needsSessions());
     }
 
     /** Whether several documents of the copy have this {@code _id}. */
@@ -149,11 +180,12 @@ final class ReshardStream extends CopyStream {
     }
 
     @Override
-    protected BsonDocument catchUpRequest(CopyPosition from) {
+    protected BsonDocument catchUpRequest(CopyPosition from, boolean withSessions) {
+        requestedSessions = withSessions;
         requestedSeconds = Math.max(
                 jobs.clock().wallMillis() / 1000,
                 CatchUpPace.seconds(target.snapshots().time()));
-        return new ReshardRowsRequest(plan.id(), self, from.upTo(), from.skip(), acknowledged).toBson();
+        return new ReshardRowsRequest(plan.id(), self, from.upTo(), from.skip(), acknowledged, withSessions).toBson();
     }
 
     @Override
@@ -170,17 +202,22 @@ final class ReshardStream extends CopyStream {
 
     @Override
     protected void applyChanges(CatchUpBatch batch, CopyPosition next) {
-        boolean acknowledges = plan.isRevert() && nextAcknowledgment.hasPassed();
+        // Donors of earlier formats may not know the field.
+        boolean acknowledges =
+                DataFormat.REVERSIBLE_RESHARDING.isAllowedIn(target.units().format()) && nextAcknowledgment.hasPassed();
         if (!batch.changes().isEmpty() || acknowledges) {
-            ReshardWriter.Written written = writer.apply(batch.changes(), stored(next), writing());
+            ReshardWriter.Written written = acknowledges
+                    ? writer.apply(batch.changes(), stored(next), writing())
+                    : writer.applyIfEffective(batch.changes(), stored(next), writing());
             counts.applied(written);
             owner.advanced(written.shared());
         }
         if (acknowledges) {
             acknowledged = next.upTo();
-            nextAcknowledgment = Deadline.in(jobs.clock(), ACKNOWLEDGE_MILLIS);
+            nextAcknowledgment = Deadline.in(jobs.clock(), acknowledgeMillis);
         }
         caughtUp = pace.afterBatch(batch.upTo(), batch.more(), requestedSeconds);
+        followsSessions = requestedSessions;
         position = next;
         owner.advanced(List.of());
     }

@@ -124,11 +124,13 @@ public final class Resharder implements AutoCloseable {
                                 (request, operation) -> donor.trialFeed(request.plan(), request.to(), recipient.self())
                                         .documents(request.after(), operation)
                                         .toRaw()),
-                step(
-                        ReshardReceiveRequest.NAME,
-                        ReshardReceiveRequest::parse,
-                        (request, operation) ->
-                                recipient.receive(request, operation).toBson()),
+                step(ReshardReceiveRequest.NAME, ReshardReceiveRequest::parse, (request, operation) -> {
+                    // The coordinator polls again after the verification, and then blocks writes.
+                    if (verifiers.containsKey(request.plan().id())) {
+                        recipient.expectSwitch(request.plan().id());
+                    }
+                    return recipient.receive(request, operation).toBson();
+                }),
                 step(
                         ReshardBlockRequest.NAME,
                         ReshardBlockRequest::parse,
@@ -178,7 +180,7 @@ public final class Resharder implements AutoCloseable {
                         .handleRaw((request, operation) -> {
                             donor.acknowledge(request.plan(), request.to(), request.stored());
                             return reader(request.plan(), request.to())
-                                    .changes(request.after(), request.skip(), operation)
+                                    .changes(request, operation)
                                     .toRaw();
                         }));
     }
@@ -203,6 +205,7 @@ public final class Resharder implements AutoCloseable {
             throw ErrorCode.RESHARD_COLLECTION_ABORTED.because("The resharding of '%s' has ended", plan.namespace());
         }
         closeVerifier(plan); // After a failed revert, the next one must verify again.
+        recipient.expectNoSwitch(plan.id());
         return reply(donor.donate(plan, recipient.self(), operation));
     }
 
