@@ -27,6 +27,7 @@ import io.ostraka.sharding.placement.LocalPlacements;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.sharding.reshard.KeySample;
+import io.ostraka.sharding.reshard.OplogSpace;
 import io.ostraka.sharding.reshard.ReshardDonor;
 import io.ostraka.sharding.reshard.ReshardRecipient;
 import io.ostraka.sharding.reshard.Resharder;
@@ -166,12 +167,13 @@ public final class ShardServer implements AutoCloseable {
                         placements,
                         refresher,
                         deleter));
+        OplogSpace oplogSpace = new OplogSpace(member.snapshots(), member.diskMonitor(), member.oplogBounds(), clock);
         resharder = new Resharder(
                 jobs,
                 peers,
                 member.snapshots(),
                 deleter,
-                new ReshardDonor(jobs, source, member.atomicWrite(), placements, refresher),
+                new ReshardDonor(jobs, source, member.atomicWrite(), placements, refresher, oplogSpace),
                 new ReshardRecipient(
                         jobs,
                         peers,
@@ -184,7 +186,8 @@ public final class ShardServer implements AutoCloseable {
                         member.snapshots(),
                         member.writeUnits().indexer(),
                         member.settings().ids(),
-                        member::disk));
+                        member::disk,
+                        oplogSpace));
         splitter = new Splitter(
                 member.snapshots(),
                 member.background(),

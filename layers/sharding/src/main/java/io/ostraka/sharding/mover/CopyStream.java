@@ -40,6 +40,7 @@ public abstract class CopyStream {
 
     private final Task task;
     private Optional<BsonBinary> sessionsAfter = Optional.empty();
+    private Optional<BsonBinary> sessionsMarker = Optional.empty();
     private volatile boolean sessionsCopied;
     private int failures;
 
@@ -72,8 +73,8 @@ public abstract class CopyStream {
         return true;
     }
 
-    /** Reports that all session records have been stored. */
-    protected void sessionsStored() {}
+    /** Reports that all session records have been stored, with the marker of their first batch. */
+    protected abstract void sessionsStored(Optional<BsonBinary> marker);
 
     /** Whether the session records are complete up to any {@link #position} that was read before this call. */
     protected final boolean hasSessions() {
@@ -165,10 +166,13 @@ public abstract class CopyStream {
     private void copySessions() {
         SessionBatch batch = SessionBatch.parse(call(sessionsRequest(sessionsAfter), fetching));
         sessions.merge(batch.sessions());
+        if (sessionsAfter.isEmpty()) {
+            sessionsMarker = batch.marker();
+        }
         sessionsAfter = batch.after().or(() -> sessionsAfter);
         if (batch.done()) {
             sessionsCopied = true;
-            sessionsStored();
+            sessionsStored(sessionsMarker);
         }
     }
 

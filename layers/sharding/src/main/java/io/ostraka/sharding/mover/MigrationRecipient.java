@@ -59,6 +59,7 @@ public final class MigrationRecipient implements AutoCloseable {
     private final LocalPlacements placements;
     private final PlacementRefresher refresher;
     private final RangeDeleter deleter;
+    private final SessionMarkers sessionMarkers;
     private final Map<UUID, MigrationStream> streams = new ConcurrentHashMap<>();
 
     /** A donor that lost a reply can send its request twice at once. */
@@ -84,6 +85,7 @@ public final class MigrationRecipient implements AutoCloseable {
         this.placements = placements;
         this.refresher = refresher;
         this.deleter = deleter;
+        sessionMarkers = new SessionMarkers(snapshots);
     }
 
     /**
@@ -127,8 +129,8 @@ public final class MigrationRecipient implements AutoCloseable {
             throw CONFLICTING_OPERATION_IN_PROGRESS.because("the range was already received");
         }
 
-        MigrationStream stream = new MigrationStream(
-                jobs, peers, target, atomicWrite, request.from(), request.key(), indexDefinitions, document);
+        MigrationStream stream =
+                new MigrationStream(jobs, peers, target, atomicWrite, request, sessionMarkers, document);
         stream.countStoredDocuments();
         streams.put(plan.id(), stream);
         jobs.counters().increment(ShardCount.RECEIPTS_STARTED);

@@ -17,13 +17,14 @@ import io.ostraka.node.migration.CopiedChange;
 import io.ostraka.node.migration.MigrationWriter;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
-import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.sharding.catalog.MovePlan;
 import io.ostraka.sharding.protocol.CopyReplies.CatchUpBatch;
 import io.ostraka.sharding.protocol.CopyReplies.CloneBatch;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveRowsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.ReceiveFailedRequest;
+import io.ostraka.sharding.protocol.MigrationRequests.ReceiveRequest;
 import io.ostraka.sharding.state.CopyPosition;
 import io.ostraka.sharding.state.MigratedRange;
 import io.ostraka.sharding.state.MigrationRecipientDocument;
@@ -54,6 +55,8 @@ final class MigrationStream extends CopyStream {
     private final CopyPeers peers;
     private final CopyTarget target;
     private final AtomicWrite atomicWrite;
+    private final SessionMarkers markers;
+    private final MovePlan plan;
     private final String donor;
     private final ShardKey key;
     private final MigratedRange migration;
@@ -82,27 +85,32 @@ final class MigrationStream extends CopyStream {
     /** When the state became DRAINED, or -1. */
     private volatile long drainedNanos = -1;
 
-    /** Creates a stream that resumes from {@code state}, and pulls from the member at {@code donor}. */
+    /** Creates a stream that resumes from {@code state}, and pulls from the member that sent the request. */
     MigrationStream(
             CopyJobs jobs,
             CopyPeers peers,
             CopyTarget target,
             AtomicWrite atomicWrite,
-            String donor,
-            ShardKey key,
-            List<IndexDefinition> indexes,
+            ReceiveRequest request,
+            SessionMarkers markers,
             MigrationRecipientDocument state) {
         super(jobs, target, "receive " + state.id(), Optional.empty(), MAX_FAILURES);
         this.jobs = jobs;
         this.peers = peers;
         this.target = target;
         this.atomicWrite = atomicWrite;
-        this.donor = donor;
-        this.key = key;
+        this.markers = markers;
+        plan = request.plan();
+        donor = request.from();
+        key = request.key();
         this.state = state;
         migration = state.migration();
         buffer = new CloneBuffer(
-                key, 1 + (int) indexes.stream().filter(index -> !index.isId()).count());
+                key,
+                1
+                        + (int) request.indexDefinitions().stream()
+                                .filter(index -> !index.isId())
+                                .count());
     }
 
     boolean isCopying(UUID collection) {
@@ -168,7 +176,12 @@ final class MigrationStream extends CopyStream {
 
     @Override
     protected BsonDocument sessionsRequest(Optional<BsonBinary> after) {
-        return new MoveSessionsRequest(migration.id(), after).toBson();
+        return new MoveSessionsRequest(migration.id(), after, markers.find(plan)).toBson();
+    }
+
+    @Override
+    protected void sessionsStored(Optional<BsonBinary> marker) {
+        marker.ifPresent(stored -> markers.put(plan, stored));
     }
 
     @Override

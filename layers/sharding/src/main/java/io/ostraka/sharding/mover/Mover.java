@@ -16,6 +16,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.MovePlan;
+import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.MigrationReplies.MoveRangeReply;
 import io.ostraka.sharding.protocol.MigrationRequests.AbortReceiveRequest;
 import io.ostraka.sharding.protocol.MigrationRequests.MovePageRequest;
@@ -29,13 +30,16 @@ import io.ostraka.sharding.protocol.SessionPartsRequest;
 import io.ostraka.sharding.shard.PlacementRefresher;
 import io.ostraka.sharding.stats.ShardCount;
 import io.ostraka.sharding.stats.ShardCounters;
+import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -49,7 +53,7 @@ import org.jspecify.annotations.NullMarked;
  * { _shardsvrReceive: "db.coll", plan: {}, from: host, t0, key, options, indexes }  →  { }       (donor → recipient)
  * { _shardsvrMovePage: uuid, after: BinData? }                        →  see MigrationFeed        (recipient → donor)
  * { _shardsvrMoveRows: uuid, after: time, drained, documents, bytes } →  see MigrationFeed        (recipient → donor)
- * { _shardsvrMoveSessions: uuid, after: BinData? }                    →  see MigrationFeed        (recipient → donor)
+ * { _shardsvrMoveSessions: uuid, after: BinData?, since: BinData? }   →  see MigrationFeed        (recipient → donor)
  * { _shardsvrReceiveFailed: uuid, error: {} }                         →  { }                     (recipient → donor)
  * { _shardsvrReceived: "db.coll", plan: {} }                          →  { }                     (donor → recipient)
  * { _shardsvrAbortReceive: "db.coll", plan: {} }                      →  { }                     (config → recipient)
@@ -60,11 +64,15 @@ public final class Mover implements AutoCloseable {
     /** A migration clones its batches one after another. */
     public static final int STREAMS = 1;
 
+    /** Session records that do not change for this long expire, so older changes save nothing. */
+    private static final Duration SESSION_CHANGES_EXPIRY = Duration.ofMinutes(30);
+
     private final CopyJobs jobs;
     private final CopySource source;
     private final PlacementRefresher refresher;
     private final Function<MigrationDonor.Request, MigrationDonor> newDonor;
     private final MigrationRecipient recipient;
+    private final SessionChanges sessionChanges;
     private final Map<UUID, MigrationDonor> donors = new ConcurrentHashMap<>();
     private final Map<UUID, CompletableFuture<MigrationDonor.Outcome>> running = new ConcurrentHashMap<>();
 
@@ -82,11 +90,13 @@ public final class Mover implements AutoCloseable {
         this.refresher = refresher;
         this.newDonor = newDonor;
         this.recipient = recipient;
+        sessionChanges = new SessionChanges(source.snapshots());
     }
 
     /** Starts the background work of a primary. */
     public void start() {
         recipient.startCleaner();
+        jobs.term().task("session-changes").every(SESSION_CHANGES_EXPIRY, _ -> sessionChanges.clearIfUnused());
     }
 
     /** Returns how many migrations this shard can take part in now, up to the configured number. */
@@ -111,9 +121,7 @@ public final class Mover implements AutoCloseable {
                                 feed(request.plan()).changes(request, operation).toRaw()),
                 CommandSpec.internal(
                                 MoveSessionsRequest.NAME, CommandRequirements.Kind.CONTROL, MoveSessionsRequest::parse)
-                        .handleRaw((request, _) -> feed(request.plan())
-                                .sessions(request.afterRecord(), _ -> false)
-                                .toRaw()),
+                        .handleRaw((request, _) -> sessions(request).toRaw()),
                 CommandSpec.internal(
                                 SessionPartsRequest.NAME, CommandRequirements.Kind.CONTROL, SessionPartsRequest::parse)
                         .handleRaw((request, _) -> SessionFeed.overflow(source, jobs.limits(), request)
@@ -195,6 +203,9 @@ public final class Mover implements AutoCloseable {
                 .orElseGet(() -> plannedRange(plan));
         MigrationDonor donor =
                 newDonor.apply(new MigrationDonor.Request(plan, range, request.toHosts(), criticalSectionTurn));
+        if (DataFormat.SELECTIVE_SESSION_COPIES.isAllowedIn(source.units().format())) {
+            sessionChanges.begin(plan.id());
+        }
         donors.put(plan.id(), donor);
         return donor;
     }
@@ -206,6 +217,14 @@ public final class Mover implements AutoCloseable {
                     "'%s' was dropped or recreated after the migration was planned", plan.namespace());
         }
         return range(routing.table().orElseThrow().key(), plan);
+    }
+
+    private SessionBatch sessions(MoveSessionsRequest request) {
+        MigrationFeed feed = feed(request.plan());
+        Optional<BsonBinary> marker =
+                request.after().isEmpty() ? sessionChanges.markerOf(request.plan()) : Optional.empty();
+        return feed.sessions(request.afterRecord(), sessionChanges.unchangedSince(request.since(), request.plan()))
+                .withMarker(marker);
     }
 
     private MigrationFeed feed(UUID plan) {
@@ -266,6 +285,7 @@ public final class Mover implements AutoCloseable {
     @Override
     public void close() {
         donors.values().forEach(MigrationDonor::close);
+        sessionChanges.close();
         recipient.close();
     }
 }

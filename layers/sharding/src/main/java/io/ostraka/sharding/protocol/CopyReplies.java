@@ -25,16 +25,34 @@ public final class CopyReplies {
 
     private CopyReplies() {}
 
-    /** Records of retryable writes, and the position after the last one. */
-    public record SessionBatch(List<RawDocument> sessions, Optional<BsonBinary> after, boolean done) {
+    /**
+     * Records of retryable writes, and the position after the last one.
+     *
+     * @param marker on a migration's first batch, from data format 9: names this copy in the recipient's later requests
+     */
+    public record SessionBatch(
+            List<RawDocument> sessions, Optional<BsonBinary> after, boolean done, Optional<BsonBinary> marker) {
+        public SessionBatch(List<RawDocument> sessions, Optional<BsonBinary> after, boolean done) {
+            this(sessions, after, done, Optional.empty());
+        }
+
+        public SessionBatch withMarker(Optional<BsonBinary> next) {
+            return new SessionBatch(sessions, after, done, next);
+        }
+
         public static SessionBatch parse(RawDocument reply) {
-            return new SessionBatch(array(reply, "sessions"), position(reply), flag(reply, "done"));
+            return new SessionBatch(
+                    array(reply, "sessions"),
+                    position(reply),
+                    flag(reply, "done"),
+                    Optional.ofNullable(reply.get("marker")).map(BsonValue::asBinary));
         }
 
         public RawDocument toRaw() {
             RawBuilder reply = new RawBuilder(FRAME_BYTES);
             putSessions(reply, sessions);
             after.ifPresent(value -> reply.put("after", value));
+            marker.ifPresent(value -> reply.put("marker", value));
             return reply.put("done", done).build();
         }
     }

@@ -91,18 +91,21 @@ public final class MigrationRequests {
         }
     }
 
-    /** Recipient to donor: fetches a batch of session records. */
-    public record MoveSessionsRequest(UUID plan, Optional<BsonBinary> after) {
+    /** Recipient to donor: fetches a batch of session records. {@code since} is the marker of a copy that it has stored completely. */
+    public record MoveSessionsRequest(UUID plan, Optional<BsonBinary> after, Optional<BsonBinary> since) {
         public static final String NAME = "_shardsvrMoveSessions";
 
         public static MoveSessionsRequest parse(Fields fields) {
             return new MoveSessionsRequest(
-                    fields.own().asBinary().asUuid(), fields.value("after").map(BsonValue::asBinary));
+                    fields.own().asBinary().asUuid(),
+                    fields.value("after").map(BsonValue::asBinary),
+                    fields.value("since").map(BsonValue::asBinary));
         }
 
         public BsonDocument toBson() {
             BsonDocument command = new BsonDocument(NAME, new BsonBinary(plan));
             after.ifPresent(value -> command.append("after", value));
+            since.ifPresent(value -> command.append("since", value));
             return command;
         }
 

@@ -357,8 +357,14 @@ public final class ReshardingRequests {
         }
     }
 
-    /** A shard's free disk space, the size of its part of a collection, and a sample of it. */
-    public record ReshardEstimateReply(long freeBytes, long documents, long dataBytes, List<Sample> samples) {
+    /** A shard's free disk space, the size of its part of a collection, a sample of it, and its oplog's recent rate and configured size. Earlier releases omit the last two. */
+    public record ReshardEstimateReply(
+            long freeBytes,
+            long documents,
+            long dataBytes,
+            List<Sample> samples,
+            long oplogBytesPerSecond,
+            long oplogBytes) {
         /** One document's new shard key, its size, and the size and number of its index entries. */
         public record Sample(BsonBinary key, int dataBytes, int indexBytes, int indexEntries) {}
 
@@ -374,13 +380,17 @@ public final class ReshardingRequests {
                                     sample.getInt32("data").getValue(),
                                     sample.getInt32("index").getValue(),
                                     sample.getInt32("entries").getValue()))
-                            .toList());
+                            .toList(),
+                    reply.getInt64("oplogBytesPerSecond", new BsonInt64(0)).getValue(),
+                    reply.getInt64("oplogBytes", new BsonInt64(0)).getValue());
         }
 
         public BsonDocument toBson() {
             return new BsonDocument("freeBytes", new BsonInt64(freeBytes))
                     .append("documents", new BsonInt64(documents))
                     .append("dataBytes", new BsonInt64(dataBytes))
+                    .append("oplogBytesPerSecond", new BsonInt64(oplogBytesPerSecond))
+                    .append("oplogBytes", new BsonInt64(oplogBytes))
                     .append(
                             "samples",
                             new BsonArray(samples.stream()

@@ -45,12 +45,13 @@ final class DonorOperation {
     private Deadline nextRelease;
     private final Signal signal = new Signal();
     private volatile long blockedAt = -1;
+    private volatile boolean oplogReleased;
     private volatile OptionalLong blockedSince = OptionalLong.empty();
 
     /** Creates the state. That of a trial lasts for one request, so it shares no scan. */
     DonorOperation(ReshardPlan plan, boolean trial, CopyJobs jobs, CopySource source) {
         clock = jobs.clock();
-        nextRelease = Deadline.in(clock, 0);
+        nextRelease = new Deadline(clock, clock.nanos());
         this.plan = plan;
         RoutingTable table = plan.table();
         oplog = new SharedOplog(plan, table, source);
@@ -109,6 +110,15 @@ final class DonorOperation {
 
     CatchUpLag lag(ShardId recipient) {
         return lags.computeIfAbsent(recipient, _ -> new CatchUpLag());
+    }
+
+    /** Whether the donor has stopped keeping its oplog for this operation, which can then only fail. */
+    boolean isOplogReleased() {
+        return oplogReleased;
+    }
+
+    void releaseOplog() {
+        oplogReleased = true;
     }
 
     Signal signal() {

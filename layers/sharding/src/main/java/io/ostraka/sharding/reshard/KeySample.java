@@ -35,8 +35,10 @@ public final class KeySample {
     private final Indexer indexer;
     private final Ids random;
     private final Supplier<Volume> disk;
+    private final OplogSpace oplog;
 
-    public KeySample(Snapshots snapshots, Indexer indexer, Ids random, Supplier<Volume> disk) {
+    public KeySample(Snapshots snapshots, Indexer indexer, Ids random, Supplier<Volume> disk, OplogSpace oplog) {
+        this.oplog = oplog;
         this.snapshots = snapshots;
         this.indexer = indexer;
         this.random = random;
@@ -76,7 +78,13 @@ public final class KeySample {
                     key.length);
         });
         Volume space = disk.get();
-        return new ReshardEstimateReply(space.freeBytes(), totals.owned(), totals.ownedBytes(), samples.values());
+        return new ReshardEstimateReply(
+                space.freeBytes(),
+                totals.owned(),
+                totals.ownedBytes(),
+                samples.values(),
+                oplog.bytesPerSecond(),
+                oplog.configuredBytes());
     }
 
     private Totals sample(Namespace namespace, int count, BiConsumer<CollectionEntry, RawDocument> consumer) {

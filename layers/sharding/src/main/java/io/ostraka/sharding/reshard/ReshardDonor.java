@@ -37,7 +37,6 @@ import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.OptionalLong;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonArray;
@@ -51,12 +50,16 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class ReshardDonor {
     private static final Logger LOG = LoggerFactory.getLogger(ReshardDonor.class);
+    private static final Duration DISK_CHECK_INTERVAL = Duration.ofSeconds(1);
+    /** The start time of an operation whose oplog has been released. It is stored. */
+    private static final long RELEASED = Long.MAX_VALUE;
 
     private final CopyJobs jobs;
     private final CopySource source;
     private final AtomicWrite atomicWrite;
     private final LocalPlacements placements;
     private final PlacementRefresher refresher;
+    private final OplogSpace space;
     private final Map<UUID, DonorOperation> known = new ConcurrentHashMap<>();
 
     public ReshardDonor(
@@ -64,7 +67,9 @@ public final class ReshardDonor {
             CopySource source,
             AtomicWrite atomicWrite,
             LocalPlacements placements,
-            PlacementRefresher refresher) {
+            PlacementRefresher refresher,
+            OplogSpace space) {
+        this.space = space;
         this.jobs = jobs;
         this.source = source;
         this.atomicWrite = atomicWrite;
@@ -72,11 +77,34 @@ public final class ReshardDonor {
         this.refresher = refresher;
     }
 
-    /** Ends the critical sections of an earlier primary. Their coordinators retry. */
+    /** Ends the critical sections of an earlier primary, whose coordinators retry, and starts to watch the disk. */
     void start() {
         for (ReshardDonorDocument donor : RESHARD_DONORS.all(source.snapshots())) {
+            var _ = donated(donor.id());
             if (donor.state() == ReshardDonorState.BLOCKED) {
                 expire(donor.id(), donor.attempt());
+            }
+        }
+        jobs.term().task("resharding-disk-check").every(DISK_CHECK_INTERVAL, _ -> checkDisk());
+    }
+
+    /** Sacrifices the operations whose oplog would make clients' writes fail. It needs no other shard, because one may be down. */
+    private void checkDisk() {
+        if (known.isEmpty()
+                || !DataFormat.RELEASED_RESHARDING_OPLOG.isAllowedIn(
+                        source.units().format())
+                || !space.isLow()) {
+            return;
+        }
+        for (ReshardDonorDocument donor : RESHARD_DONORS.all(source.snapshots())) {
+            if (donor.startTime() != RELEASED && space.isHeldBy(donor.startTime())) {
+                donated(donor.id()).releaseOplog();
+                keepOplogFrom(donor.id(), RELEASED);
+                LogEvent.log(
+                        LOG.atWarn(),
+                        20_009_940,
+                        "Abandoning the resharding or retained layout of {namespace}: the oplog kept for it has almost filled the disk",
+                        donor.namespace());
             }
         }
     }
@@ -99,12 +127,16 @@ public final class ReshardDonor {
     /** Returns an operation's state, or throws a transient error if this shard is not its donor. */
     private DonorOperation donated(UUID id) {
         return known.computeIfAbsent(id, _ -> {
-            ReshardPlan plan = RESHARD_DONORS
+            ReshardDonorDocument stored = RESHARD_DONORS
                     .find(source.snapshots(), id)
-                    .orElseThrow(() -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id))
-                    .plan();
-            jobs.counters().reshards(plan.namespace());
-            return new DonorOperation(plan, /* trial= */ false, jobs, source);
+                    .orElseThrow(
+                            () -> HOST_UNREACHABLE.because("Resharding operation %s is unknown on this shard", id));
+            jobs.counters().reshards(stored.namespace());
+            DonorOperation donated = new DonorOperation(stored.plan(), /* trial= */ false, jobs, source);
+            if (stored.startTime() == RELEASED) {
+                donated.releaseOplog();
+            }
+            return donated;
         });
     }
 
@@ -128,16 +160,25 @@ public final class ReshardDonor {
                     self);
         }
         var _ = refresher.refresh(plan.namespace(), operation);
-        return atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), operation, evaluation -> {
-            Optional<DonateReply> reply = describe(plan, /* convertsIndexes= */ false, self, evaluation.snapshot());
-            if (reply.isPresent()
-                    && RESHARD_DONORS.find(evaluation.snapshot(), plan.id()).isEmpty()) {
-                RESHARD_DONORS.put(
-                        evaluation,
-                        ReshardDonorDocument.start(plan, reply.get().donor().t0()));
-            }
-            return reply;
-        });
+        Optional<DonateReply> donor =
+                atomicWrite.run(List.of(RESHARD_DONORS.namespace()), List.of(), operation, evaluation -> {
+                    Optional<DonateReply> reply =
+                            describe(plan, /* convertsIndexes= */ false, self, evaluation.snapshot());
+                    if (reply.isPresent()
+                            && RESHARD_DONORS
+                                    .find(evaluation.snapshot(), plan.id())
+                                    .isEmpty()) {
+                        RESHARD_DONORS.put(
+                                evaluation,
+                                ReshardDonorDocument.start(
+                                        plan, reply.get().donor().t0()));
+                    }
+                    return reply;
+                });
+        if (donor.isPresent()) {
+            var _ = donated(plan.id()); // The disk check must run even if no recipient ever calls.
+        }
+        return donor;
     }
 
     /** Describes this shard's part of the collection, if it owns chunks. With {@code convertsIndexes}, any unique index is accepted. */
@@ -162,17 +203,16 @@ public final class ReshardDonor {
 
     /** Lets the oplog be truncated up to the position that all recipients have stored. */
     void acknowledge(UUID id, ShardId recipient, long stored) {
-        OptionalLong earliest = donated(id).acknowledge(recipient, stored);
-        if (earliest.isEmpty()) {
-            return;
-        }
+        donated(id).acknowledge(recipient, stored).ifPresent(earliest -> keepOplogFrom(id, earliest));
+    }
+
+    private void keepOplogFrom(UUID id, long time) {
         var _ = atomicWrite.run(
                 List.of(RESHARD_DONORS.namespace()), List.of(), jobs.operation("reshardCollection"), evaluation -> {
                     RESHARD_DONORS
                             .find(evaluation.snapshot(), id)
-                            .filter(donor -> donor.startTime() < earliest.getAsLong())
-                            .ifPresent(
-                                    donor -> RESHARD_DONORS.put(evaluation, donor.withStartTime(earliest.getAsLong())));
+                            .filter(donor -> donor.startTime() < time)
+                            .ifPresent(donor -> RESHARD_DONORS.put(evaluation, donor.withStartTime(time)));
                     return true;
                 });
     }

@@ -42,6 +42,7 @@ final class ReshardFeed extends CopyFeed {
     private final CopySource source;
     private final DonorOperation donor;
     private final ShardId recipient;
+    private final ShardId self;
     private final KeyRanges ranges;
 
     ReshardFeed(CopyJobs jobs, CopySource source, DonorOperation donor, ShardId recipient, ShardId self) {
@@ -50,10 +51,12 @@ final class ReshardFeed extends CopyFeed {
         this.source = source;
         this.donor = donor;
         this.recipient = recipient;
+        this.self = self;
         ranges = donor.rangesOf(recipient);
     }
 
     CloneBatch documents(Optional<BsonBinary> after, Operation operation) {
+        checkOplogKept();
         source.snapshots()
                 .catalog()
                 .find(donor.plan().uuid())
@@ -80,6 +83,7 @@ final class ReshardFeed extends CopyFeed {
 
     /** Returns the recipient's next changes. At the end of the oplog, it waits for one that concerns the recipient. */
     CatchUpBatch changes(ReshardRowsRequest request, Operation operation) {
+        checkOplogKept();
         donor.sharedScan().ifPresent(shared -> shared.remove(recipient));
         donor.oplog().requested(recipient, new Position(request.after() + 1, request.skip()));
         CatchUpBatchSize size = donor.catchUpSize(recipient);
@@ -104,12 +108,26 @@ final class ReshardFeed extends CopyFeed {
                             operation);
             changes = read(request, maxBytes).batch();
         }
+        checkOplogKept(); // The oplog may have been truncated since the first check.
         size.sent(changes.more(), jobs.clock().nanos());
         // A retained layout follows the collection until the resharding is finalized, however far behind it is.
         if (!donor.plan().isRevert()) {
             checkLag(changes);
         }
         return changes;
+    }
+
+    private void checkOplogKept() {
+        if (!donor.isOplogReleased()) {
+            return;
+        }
+        throw donor.plan().isRevert()
+                ? ErrorCode.OUT_OF_DISK_SPACE.because(
+                        "The previous layout of '%s' cannot be restored: shard '%s' was running out of disk space, and discarded the oplog kept for it. Run finalizeReshardCollection.",
+                        donor.plan().namespace(), self)
+                : ErrorCode.OUT_OF_DISK_SPACE.because(
+                        "Resharding of '%s' was aborted: the oplog kept for it had almost filled the disk of shard '%s'. Add disk space, or retry when there are fewer writes.",
+                        donor.plan().namespace(), self);
     }
 
     private long pollMillis() {

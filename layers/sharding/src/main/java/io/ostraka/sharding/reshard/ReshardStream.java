@@ -145,7 +145,7 @@ final class ReshardStream extends CopyStream {
     }
 
     @Override
-    protected void sessionsStored() {
+    protected void sessionsStored(Optional<BsonBinary> marker) {
         owner.advanced(List.of());
     }
 

@@ -15,5 +15,15 @@ public enum Mutant {
     OPLOG_READ_CACHES_MISSES,
 
     /** A change stream never learns that a migration has started, and so does not read the recipient in time. */
-    STREAM_MISSES_RECIPIENT
+    STREAM_MISSES_RECIPIENT,
+    /** A resharding donor sends a write only to the document's new owner. */
+    RESHARDING_FORGETS_FORMER_OWNER,
+    /** A resharding does not copy the session records that it has deferred until the switch. */
+    RESHARDING_OMITS_DEFERRED_SESSIONS,
+    /** A resharding keeps deferring session records after it has copied them. */
+    RESHARDING_OMITS_LATE_SESSIONS,
+    /** A resharding ignores the sessions that have moved on to another collection. */
+    RESHARDING_OMITS_LATER_TXN_NUMBERS,
+    /** A repeated migration takes every session record for unchanged. */
+    MIGRATION_SKIPS_CHANGED_SESSIONS
 }

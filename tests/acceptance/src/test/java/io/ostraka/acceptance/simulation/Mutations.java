@@ -17,6 +17,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.OplogReader;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.sharding.protocol.MigrationRequests.MoveSessionsRequest;
 import io.ostraka.sharding.state.CopyPosition;
 import io.ostraka.sharding.state.MigrationDonorDocument;
 import io.ostraka.sharding.state.MigrationDonorState;
@@ -33,6 +34,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -70,6 +73,48 @@ final class Mutations {
         if (mutant == Mutant.STREAM_MISSES_RECIPIENT) {
             network.editReplies(Mutations::withoutMigrationEvents);
         }
+        if (mutant == Mutant.RESHARDING_FORGETS_FORMER_OWNER) {
+            network.editReplies(frame -> without(frame, "upTo", "docs", change -> change.containsKey("i")));
+        }
+        if (mutant == Mutant.RESHARDING_OMITS_DEFERRED_SESSIONS) {
+            network.editReplies(frame -> without(frame, "done", "sessions", _ -> true));
+        }
+        if (mutant == Mutant.RESHARDING_OMITS_LATE_SESSIONS) {
+            network.editReplies(frame -> without(frame, "upTo", "sessions", _ -> true));
+        }
+        if (mutant == Mutant.RESHARDING_OMITS_LATER_TXN_NUMBERS) {
+            network.editReplies(frame -> without(
+                    frame,
+                    "done",
+                    "sessions",
+                    record -> record.getArray("stmts").isEmpty()));
+        }
+        if (mutant == Mutant.MIGRATION_SKIPS_CHANGED_SESSIONS) {
+            AtomicBoolean repeated = new AtomicBoolean();
+            network.observe(frame -> {
+                if (CopyWorld.mentions(frame, MoveSessionsRequest.NAME)) {
+                    repeated.set(CopyWorld.mentions(frame, "since"));
+                }
+            });
+            network.editReplies(frame -> without(frame, "done", "sessions", _ -> repeated.get()));
+        }
+    }
+
+    /** Removes elements from an array of a reply, if that also has the field {@code kind}. */
+    private static byte[] without(byte[] frame, String kind, String array, Predicate<BsonDocument> removed) {
+        BsonDocument reply = body(frame);
+        return reply.containsKey(kind)
+                        && reply.getArray(array, new BsonArray())
+                                .removeIf(element -> removed.test(element.asDocument()))
+                ? withBody(frame, reply)
+                : frame;
+    }
+
+    /** Returns a mutable copy of a reply. */
+    static BsonDocument body(byte[] frame) {
+        return RawDocument.of(Arrays.copyOfRange(frame, REPLY_BODY_OFFSET, frame.length))
+                .toBson()
+                .clone();
     }
 
     /** Removes the change events of {@code config.movePlans} from a cursor's reply. */
@@ -77,14 +122,17 @@ final class Mutations {
         if (!new String(frame, StandardCharsets.ISO_8859_1).contains("movePlans")) {
             return frame;
         }
-        byte[] body = Arrays.copyOfRange(frame, REPLY_BODY_OFFSET, frame.length);
-        BsonDocument reply = RawDocument.of(body).toBson().clone();
+        BsonDocument reply = body(frame);
         for (BsonValue field : reply.getDocument("cursor", new BsonDocument()).values()) {
             if (field instanceof BsonArray batch) {
                 batch.removeIf(
                         event -> MIGRATION_PLANS.equals(event.asDocument().get("ns")));
             }
         }
+        return withBody(frame, reply);
+    }
+
+    private static byte[] withBody(byte[] frame, BsonDocument reply) {
         byte[] edited = RawDocument.of(reply).toByteArray();
         return ByteBuffer.allocate(REPLY_BODY_OFFSET + edited.length)
                 .order(ByteOrder.LITTLE_ENDIAN)

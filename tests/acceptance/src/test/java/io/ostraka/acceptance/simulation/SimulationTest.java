@@ -213,7 +213,12 @@ class SimulationTest {
                 "ABORTS_PREPARED",
                 "FOLLOWS_FROM_A_NEW_TIME",
                 "OPLOG_READ_CACHES_MISSES",
-                "STREAM_MISSES_RECIPIENT"
+                "STREAM_MISSES_RECIPIENT",
+                "RESHARDING_FORGETS_FORMER_OWNER",
+                "RESHARDING_OMITS_DEFERRED_SESSIONS",
+                "RESHARDING_OMITS_LATE_SESSIONS",
+                "RESHARDING_OMITS_LATER_TXN_NUMBERS",
+                "MIGRATION_SKIPS_CHANGED_SESSIONS"
             })
     @Tag("scaled")
     void aMutantIsFound(Mutant mutant) throws IOException {

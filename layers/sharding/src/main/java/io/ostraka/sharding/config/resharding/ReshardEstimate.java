@@ -65,6 +65,8 @@ final class ReshardEstimate {
         int chunks;
         long freeBytes;
         long sentBytes;
+        long oplogBytesPerSecond;
+        long oplogBytes;
         long measuredBytesPerSecond;
         double documents;
         double dataBytes;
@@ -94,6 +96,8 @@ final class ReshardEstimate {
         Load donor = shards.computeIfAbsent(shard, _ -> new Load());
         donor.freeBytes = reply.freeBytes();
         donor.sentBytes = reply.dataBytes();
+        donor.oplogBytesPerSecond = reply.documents() > 0 ? reply.oplogBytesPerSecond() : 0;
+        donor.oplogBytes = reply.oplogBytes();
         sampled += reply.samples().size();
         double weight = (double) reply.documents() / reply.samples().size();
         double byteWeight = (double) reply.dataBytes()
@@ -118,6 +122,15 @@ final class ReshardEstimate {
         warnings.add(new BsonString(message));
     }
 
+    private static long seconds(Load load, Rates rates, boolean measured) {
+        return (long) Math.ceil(
+                load.measuredBytesPerSecond > 0
+                        ? load.dataBytes / (double) load.measuredBytesPerSecond
+                        // A measured rate already includes the donors' work.
+                        : rates.secondsFor(
+                                Math.max(load.dataBytes, measured ? 0 : (double) load.sentBytes), load.indexEntries));
+    }
+
     BsonDocument toBson(Rates assumed) {
         OptionalDouble speedup = shards.values().stream()
                 .filter(load -> load.measuredBytesPerSecond > 0 && load.dataBytes > 0)
@@ -131,22 +144,22 @@ final class ReshardEstimate {
                     "Most sampled documents have the same shard key value, so they would share one jumbo chunk. Check the field names.");
         }
         BsonArray list = new BsonArray();
-        long longest = 0;
+        long longest = shards.values().stream()
+                .mapToLong(load -> seconds(load, rates, speedup.isPresent()))
+                .max()
+                .orElse(0);
         for (Map.Entry<ShardId, Load> shard : shards.entrySet()) {
             Load load = shard.getValue();
-            long required = Math.round(load.dataBytes + load.indexBytes);
-            long seconds = (long) Math.ceil(
-                    load.measuredBytesPerSecond > 0
-                            ? load.dataBytes / (double) load.measuredBytesPerSecond
-                            // A measured rate already includes the donors' work.
-                            : rates.secondsFor(
-                                    Math.max(load.dataBytes, speedup.isPresent() ? 0 : (double) load.sentBytes),
-                                    load.indexEntries));
-            longest = Math.max(longest, seconds);
+            // A donor keeps its oplog until the slowest recipient has cloned.
+            long oplog =
+                    Math.max(0, Math.round((double) load.oplogBytesPerSecond * (double) longest) - load.oplogBytes);
+            long required = Math.round(load.dataBytes + load.indexBytes + (double) oplog);
+            long seconds = seconds(load, rates, speedup.isPresent());
             list.add(new BsonDocument("shard", new BsonString(shard.getKey().name()))
                     .append("chunks", new BsonInt32(load.chunks))
                     .append("documents", new BsonInt64(Math.round(load.documents)))
                     .append("dataBytes", new BsonInt64(Math.round(load.dataBytes)))
+                    .append("extraOplogBytes", new BsonInt64(oplog))
                     .append("requiredDiskBytes", new BsonInt64(required))
                     .append("freeDiskBytes", new BsonInt64(load.freeBytes))
                     .append("fits", BsonBoolean.valueOf(required < load.freeBytes))
