@@ -43,7 +43,7 @@ final class EntryRouter {
     }
 
     private RoutedEntry routeWrite(Snapshot snapshot, CollectionEntry collection, OplogRow entry) {
-        boolean stays = keepsOwner(entry.header());
+        boolean stays = keepsOwner(collection, entry.header());
         boolean superseded = OplogImages.isSuperseded(snapshot.store(), collection.ident(), entry);
         if (stays && superseded) {
             return routed(entry, Optional.empty(), Optional.empty());
@@ -66,13 +66,13 @@ final class EntryRouter {
     }
 
     /** Whether a write is known to remove the document from no recipient. */
-    private boolean keepsOwner(OplogRow.Header header) {
+    private boolean keepsOwner(CollectionEntry collection, OplogRow.Header header) {
         if (header.kind() != OplogRow.Kind.UPDATE) {
             return header.kind() == OplogRow.Kind.INSERT;
         }
         return table.shards().size() == 1
                 || header.update()
-                        .filter(update -> update.find(Difference.INEXACT) == null)
+                        .filter(update -> !collection.isTimeSeries() && update.find(Difference.INEXACT) == null)
                         .filter(update ->
                                 !Difference.mayChange(update, plan.key().fields()))
                         .isPresent();
