@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.simulation;
 
+import static io.ostraka.acceptance.simulation.CopyWorld.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -54,7 +55,7 @@ class CopyCostTest {
         CopyWorld.simulate(shards, Mutant.NONE, cluster -> {
             cluster.admin("{shardCollection: 'd.c', key: {k: 'hashed'}}");
             insert(cluster, 10 * shards, "");
-            cluster.holding(VerifyRequest.NAME, RESHARD.formatted(shards), () -> measure(cluster, "resharding", costs));
+            cluster.holding(VerifyRequest.NAME, json(RESHARD, shards), () -> measure(cluster, "resharding", costs));
             measure(cluster, "retained", costs);
             cluster.holding(VerifyRequest.NAME, REVERT, () -> measure(cluster, "revert", costs));
         });
@@ -70,7 +71,7 @@ class CopyCostTest {
         writes.put("update", "{update: 'c', updates: [{q: " + filter + ", u: {$inc: {n: 1}}}]}");
         writes.put("replace", "{update: 'c', updates: [{q: " + filter + ", u: " + filter + "}]}");
         writes.put("delete", "{delete: 'c', deletes: [{q: " + filter + ", limit: 1}]}");
-        writes.forEach((kind, write) -> costs.put(phase + " " + kind, cost(cluster, i -> write.formatted(first + i))));
+        writes.forEach((kind, write) -> costs.put(phase + " " + kind, cost(cluster, i -> json(write, first + i))));
     }
 
     /** Takes the minimum of several writes, because an idle pull or a stored position can coincide with one. */
@@ -110,7 +111,7 @@ class CopyCostTest {
             AtomicInteger copies = new AtomicInteger();
             cluster.network()
                     .observe(frame -> copies.addAndGet(CopyWorld.mentions(frame, ReshardSessionsRequest.NAME) ? 1 : 0));
-            cluster.holding(VerifyRequest.NAME, RESHARD.formatted(2), () -> {
+            cluster.holding(VerifyRequest.NAME, json(RESHARD, 2), () -> {
                 insert(cluster, 10, "");
                 long written = cluster.world().shard(0).snapshots().time();
                 cluster.pause(Duration.ofSeconds(12));
@@ -136,7 +137,7 @@ class CopyCostTest {
                     .set(
                             OplogTruncator.Limits.of(100_000, 0),
                             donor.internal("resize", Deadline.in(cluster.scheduler(), 1_000)));
-            assertThatThrownBy(() -> cluster.holding(ReshardPageRequest.NAME, RESHARD.formatted(2), () -> {
+            assertThatThrownBy(() -> cluster.holding(ReshardPageRequest.NAME, json(RESHARD, 2), () -> {
                         insert(cluster, 40, "x".repeat(10_000));
                         cluster.pause(Duration.ofSeconds(12));
                         assertThat(oplogBytes(donor)).isGreaterThan(400_000);
@@ -241,9 +242,9 @@ class CopyCostTest {
                     },
                     () -> {
                         while (!done.get()) {
-                            cluster.write(
-                                    "{update: 'c', updates: [{q: {_id: %1$d, k: %1$d, j: %1$d}, u: {$inc: {n: 1}}}]}"
-                                            .formatted(writes.getAndIncrement() % nextId));
+                            cluster.write(json(
+                                    "{update: 'c', updates: [{q: {_id: %1$d, k: %1$d, j: %1$d}, u: {$inc: {n: 1}}}]}",
+                                    writes.getAndIncrement() % nextId));
                             cluster.pause(Duration.ofMillis(5));
                         }
                     }));
@@ -262,8 +263,8 @@ class CopyCostTest {
 
     private void insert(CopyWorld cluster, int count, String padding) {
         for (int i = 0; i < count; i++) {
-            cluster.write("{insert: 'c', documents: [{_id: %1$d, k: %1$d, j: %1$d, pad: '%2$s'}]}"
-                    .formatted(nextId++, padding));
+            cluster.write(
+                    json("{insert: 'c', documents: [{_id: %1$d, k: %1$d, j: %1$d, pad: '%2$s'}]}", nextId++, padding));
         }
     }
 }

@@ -9,6 +9,7 @@ import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -34,6 +35,10 @@ record CopyWorld(World world, Scheduler scheduler, LossyNetwork network, Client 
                 }
             });
         }
+    }
+
+    static String json(String template, Object... values) {
+        return String.format(Locale.ROOT, template, values);
     }
 
     static boolean mentions(byte[] frame, String text) {

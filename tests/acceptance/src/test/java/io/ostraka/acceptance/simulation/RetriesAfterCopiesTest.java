@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.simulation;
 
+import static io.ostraka.acceptance.simulation.CopyWorld.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
@@ -241,7 +242,7 @@ class RetriesAfterCopiesTest {
     }
 
     private String newDocument() {
-        return "{_id: %1$d, k: %1$d, j: 1%1$d}".formatted(++nextId);
+        return json("{_id: %1$d, k: %1$d, j: 1%1$d}", ++nextId);
     }
 
     private static int id(String document) {
