@@ -90,7 +90,9 @@ public enum DataFormat {
     /** A resharding copies session records only before its switch, and a migration skips those that its recipient has. */
     SELECTIVE_SESSION_COPIES(9),
     /** A resharding donor that runs out of disk space can release its oplog. Earlier releases would continue after the gap. */
-    RELEASED_RESHARDING_OPLOG(9);
+    RELEASED_RESHARDING_OPLOG(9),
+    /** The coordinator of a resharding can poll a recipient without sending the plan. */
+    RESHARDING_POLLS(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

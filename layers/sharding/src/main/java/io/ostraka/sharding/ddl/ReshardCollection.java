@@ -22,6 +22,7 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDecideRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDonateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDrainRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPollRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardUnblockRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyReply;
@@ -108,6 +109,9 @@ public final class ReshardCollection implements Coordinator {
 
     /** Whether the last poll found a request by {@code commitReshardCollection}. */
     private boolean forced;
+
+    /** Whether every recipient was running at the last poll, so that the next one need not send the plan. */
+    private boolean pollable;
 
     private List<DonateReply> donors = List.of();
     /** The reply that reports the failure; empty if there is none. */
@@ -363,6 +367,7 @@ public final class ReshardCollection implements Coordinator {
                     ? verified(sum(scans.stream().map(VerifyReply::correction)))
                     : effects();
         }
+        pollable = replies.stream().map(ReceiveReply::parse).allMatch(ReceiveReply::pollable);
         forced = ask == Reshardings.Ask.COMMIT && !plan.isRevert();
         // Forcing a large backlog must not use up the attempts of a resharding that would finish by itself.
         boolean early = forced && attempt < MAX_ATTEMPTS / 2;
@@ -440,7 +445,14 @@ public final class ReshardCollection implements Coordinator {
             case CAPTURE -> new Effect.CaptureLayout(step(), plan);
             case DONATE -> abortable(call(shards, new ReshardDonateRequest(plan).toBson()));
             case RETAIN -> new Effect.Retain(step(), plan, receiveRequests());
-            case CLONE -> new Effect.WatchResharding(step(), plan, receiveRequests());
+            case CLONE ->
+                new Effect.WatchResharding(
+                        step(),
+                        plan,
+                        pollable
+                                ? call(plan.recipients(), new ReshardPollRequest(plan.id()).toBson())
+                                        .commands()
+                                : receiveRequests());
             case VERIFY ->
                 new Effect.WatchResharding(
                         step(),

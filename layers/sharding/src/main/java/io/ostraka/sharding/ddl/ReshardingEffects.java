@@ -8,7 +8,9 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.protocol.ReshardingReplies.ReceiveReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPollRequest;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Objects;
@@ -125,6 +127,8 @@ final class ReshardingEffects {
     private Reshardings.Ask retain(Effect.Retain effect) {
         ReshardPlan plan = effect.plan();
         Map<ShardId, CompletableFuture<?>> polls = new HashMap<>();
+        Set<ShardId> pollable = ConcurrentHashMap.newKeySet();
+        BsonDocument poll = new ReshardPollRequest(plan.id()).toBson();
         Map<ShardId, String> errors = new ConcurrentHashMap<>();
         while (true) {
             CompletableFuture<Void> request = catalog.nextRequest();
@@ -140,21 +144,26 @@ final class ReshardingEffects {
             effect.commands()
                     .forEach((shard, command) -> polls.computeIfAbsent(
                             shard,
-                            _ -> steps.callOnce(shard, command).whenComplete((_, error) -> {
-                                String reason = error == null
-                                        ? ""
-                                        : String.valueOf(Objects.requireNonNullElse(error.getCause(), error)
-                                                .getMessage());
-                                if (!reason.equals(errors.put(shard, reason)) && error != null) {
-                                    LogEvent.log(
-                                            LOG.atWarn(),
-                                            20_000_960,
-                                            "Shard {shard} is not updating the previous layout of {namespace}: {reason}",
-                                            shard,
-                                            plan.namespace(),
-                                            reason);
-                                }
-                            })));
+                            _ -> steps.callOnce(shard, pollable.remove(shard) ? poll : command)
+                                    .whenComplete((reply, error) -> {
+                                        if (error == null
+                                                && ReceiveReply.parse(reply).pollable()) {
+                                            pollable.add(shard);
+                                        }
+                                        String reason = error == null
+                                                ? ""
+                                                : String.valueOf(Objects.requireNonNullElse(error.getCause(), error)
+                                                        .getMessage());
+                                        if (!reason.equals(errors.put(shard, reason)) && error != null) {
+                                            LogEvent.log(
+                                                    LOG.atWarn(),
+                                                    20_000_960,
+                                                    "Shard {shard} is not updating the previous layout of {namespace}: {reason}",
+                                                    shard,
+                                                    plan.namespace(),
+                                                    reason);
+                                        }
+                                    })));
             steps.await(request, RETAIN_POLL_MILLIS);
         }
     }

@@ -56,15 +56,26 @@ public final class ReshardingReplies {
     }
 
     /** Whether a recipient has cloned everything, and is also close behind every donor's oplog. Earlier releases omit the first. */
-    public record ReceiveReply(boolean cloned, boolean caughtUp) {
+    public record ReceiveReply(boolean cloned, boolean caughtUp, boolean pollable) {
+        /** The reply to a poll of a copy that is not running. */
+        public static final ReceiveReply NOT_RUNNING = new ReceiveReply(false, false);
+
+        public ReceiveReply(boolean cloned, boolean caughtUp) {
+            this(cloned, caughtUp, false);
+        }
+
         public static ReceiveReply parse(BsonDocument reply) {
             BsonBoolean caughtUp = reply.getBoolean("caughtUp");
-            return new ReceiveReply(reply.getBoolean("cloned", caughtUp).getValue(), caughtUp.getValue());
+            return new ReceiveReply(
+                    reply.getBoolean("cloned", caughtUp).getValue(),
+                    caughtUp.getValue(),
+                    reply.getBoolean("pollable", BsonBoolean.FALSE).getValue());
         }
 
         public BsonDocument toBson() {
             return new BsonDocument("caughtUp", BsonBoolean.valueOf(caughtUp))
-                    .append("cloned", BsonBoolean.valueOf(cloned));
+                    .append("cloned", BsonBoolean.valueOf(cloned))
+                    .append("pollable", BsonBoolean.valueOf(pollable));
         }
     }
 

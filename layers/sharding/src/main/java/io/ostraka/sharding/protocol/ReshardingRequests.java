@@ -116,6 +116,22 @@ public final class ReshardingRequests {
         }
     }
 
+    /**
+     * Coordinator to recipient: stands for a repeated {@link ReshardReceiveRequest}, whose plan can list all former chunks. It
+     * is sent only while the recipient's last reply was {@code pollable}.
+     */
+    public record ReshardPollRequest(UUID plan) {
+        public static final String NAME = "_shardsvrReshardPoll";
+
+        public static ReshardPollRequest parse(Fields fields) {
+            return new ReshardPollRequest(fields.own().asBinary().asUuid());
+        }
+
+        public BsonDocument toBson() {
+            return new BsonDocument(NAME, new BsonBinary(plan));
+        }
+    }
+
     /** Coordinator to donor: blocks writes for at most {@code millis}. */
     public record ReshardBlockRequest(UUID plan, int attempt, long millis) {
         public static final String NAME = "_shardsvrReshardBlock";

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOU
 import static io.ostraka.core.error.ErrorCode.RESHARD_COLLECTION_ABORTED;
 import static io.ostraka.sharding.state.StateCollection.RESHARD_RECIPIENTS;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -93,8 +94,21 @@ public final class ReshardRecipient implements AutoCloseable {
         if (copy == null || !copy.isRunning()) {
             copy = begin(request, operation);
         }
+        return awaitCaughtUp(copy, operation);
+    }
+
+    /** Waits briefly for a copy to catch up, but does not start it. */
+    ReceiveReply poll(UUID plan, Operation operation) {
+        RecipientOperation copy = copies.get(plan);
+        return copy == null || !copy.isRunning() ? ReceiveReply.NOT_RUNNING : awaitCaughtUp(copy, operation);
+    }
+
+    private ReceiveReply awaitCaughtUp(RecipientOperation copy, Operation operation) {
         boolean caughtUp = copy.awaitCaughtUp(Deadline.in(jobs.clock(), POLL_MILLIS), operation);
-        return new ReceiveReply(copy.isCloned(), caughtUp);
+        return new ReceiveReply(
+                copy.isCloned(),
+                caughtUp,
+                DataFormat.RESHARDING_POLLS.isAllowedIn(target.units().format()));
     }
 
     private Totals totals(ReshardPlan plan) {

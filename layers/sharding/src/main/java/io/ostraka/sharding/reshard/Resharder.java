@@ -24,6 +24,7 @@ import io.ostraka.sharding.protocol.ReshardingRequests.ReshardDrainRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPageRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPollRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardProgressRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
@@ -125,11 +126,12 @@ public final class Resharder implements AutoCloseable {
                                         .documents(request.after(), operation)
                                         .toRaw()),
                 step(ReshardReceiveRequest.NAME, ReshardReceiveRequest::parse, (request, operation) -> {
-                    // The coordinator polls again after the verification, and then blocks writes.
-                    if (verifiers.containsKey(request.plan().id())) {
-                        recipient.expectSwitch(request.plan().id());
-                    }
+                    expectSwitchIfVerified(request.plan().id());
                     return recipient.receive(request, operation).toBson();
+                }),
+                step(ReshardPollRequest.NAME, ReshardPollRequest::parse, (request, operation) -> {
+                    expectSwitchIfVerified(request.plan());
+                    return recipient.poll(request.plan(), operation).toBson();
                 }),
                 step(
                         ReshardBlockRequest.NAME,
@@ -183,6 +185,13 @@ public final class Resharder implements AutoCloseable {
                                     .changes(request, operation)
                                     .toRaw();
                         }));
+    }
+
+    /** The coordinator polls again after the verification, and then blocks writes. */
+    private void expectSwitchIfVerified(UUID plan) {
+        if (verifiers.containsKey(plan)) {
+            recipient.expectSwitch(plan);
+        }
     }
 
     private static <R> Command<R> step(

@@ -47,6 +47,24 @@ class ReshardCollectionTest {
                 .isEqualTo("applying");
     }
 
+    @Test
+    void thePlanIsSentOnlyWhileARecipientNeedsIt() {
+        assertThat(nextRequest(new ReceiveReply(false, false, true))).isEqualTo("_shardsvrReshardPoll");
+        assertThat(nextRequest(ReceiveReply.NOT_RUNNING)).isEqualTo("_shardsvrReshardReceive");
+    }
+
+    private String nextRequest(ReceiveReply reply) {
+        Effect effect = coordinator
+                .on(new Event.Watched("CLONE 0", Map.of(MortalCluster.A, reply.toBson()), Ask.NOTHING))
+                .getFirst();
+        return ((Effect.WatchResharding) effect)
+                .commands()
+                .values()
+                .iterator()
+                .next()
+                .getFirstKey();
+    }
+
     private String poll(String step, BsonDocument reply, Ask request) {
         var _ = coordinator.on(new Event.Watched(step, Map.of(MortalCluster.A, reply), request));
         return coordinator.publicState();
