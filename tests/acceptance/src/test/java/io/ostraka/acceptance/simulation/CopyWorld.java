@@ -37,6 +37,7 @@ record CopyWorld(World world, Scheduler scheduler, LossyNetwork network, Client 
         }
     }
 
+    @SuppressWarnings("AnnotateFormatMethod") // Some templates are not constants.
     static String json(String template, Object... values) {
         return String.format(Locale.ROOT, template, values);
     }
