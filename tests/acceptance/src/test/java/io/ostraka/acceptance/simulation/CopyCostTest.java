@@ -56,6 +56,8 @@ class CopyCostTest {
             cluster.admin("{shardCollection: 'd.c', key: {k: 'hashed'}}");
             insert(cluster, 10 * shards, "");
             cluster.holding(VerifyRequest.NAME, json(RESHARD, shards), () -> measure(cluster, "resharding", costs));
+            // The first position that a stream stores also creates its collection.
+            cluster.pause(Duration.ofSeconds(Math.max(10, shards) + 2));
             measure(cluster, "retained", costs);
             cluster.holding(VerifyRequest.NAME, REVERT, () -> measure(cluster, "revert", costs));
         });
@@ -133,10 +135,11 @@ class CopyCostTest {
             cluster.admin("{shardCollection: 'd.c', key: {k: 1}}");
             insert(cluster, 10, "");
             Member donor = cluster.world().shard(0);
+            // The local database commits on a real thread, while simulated time runs on.
             donor.oplogBounds()
                     .set(
                             OplogTruncator.Limits.of(100_000, 0),
-                            donor.internal("resize", Deadline.in(cluster.scheduler(), 1_000)));
+                            donor.internal("resize", Deadline.never(cluster.scheduler())));
             assertThatThrownBy(() -> cluster.holding(ReshardPageRequest.NAME, json(RESHARD, 2), () -> {
                         insert(cluster, 40, "x".repeat(10_000));
                         cluster.pause(Duration.ofSeconds(12));
