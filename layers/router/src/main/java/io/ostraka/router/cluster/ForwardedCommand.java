@@ -7,6 +7,7 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.gather.BucketNamespace;
@@ -23,10 +24,14 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
         COLLECTION,
         /** The chunks of a collection. No documents move, so the cached routing table remains usable. */
         CHUNKS,
+        /** A collection of which one range moves, so the cached routing table needs only the changed chunks. */
+        MIGRATION,
         /** A shard, whose addresses may change. */
         SHARD,
         OTHER
     }
+
+    private static final long REFRESH_TIMEOUT_MILLIS = 1_000;
 
     private final ClusterServices services;
     private final Target target;
@@ -58,14 +63,26 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
         RawDocument command = Forward.of(operation).build();
         RawDocument reply = services.config()
                 .run("admin", buckets.map(found -> found.translate(command)).orElse(command), idempotent, operation);
-        // Invalidating now saves the next request a StaleConfig round trip.
-        buckets.map(BucketNamespace::series)
-                .or(() -> namespace)
-                .filter(_ -> needs().kind() == CommandRequirements.Kind.WRITE && target == Target.COLLECTION)
-                .ifPresent(services.cache()::forget);
-        if (target == Target.SHARD) {
+        // Updating the cache now saves the next request a StaleConfig round trip.
+        Optional<Namespace> collection = buckets.map(BucketNamespace::series).or(() -> namespace);
+        if (target == Target.COLLECTION && needs().kind() == CommandRequirements.Kind.WRITE) {
+            collection.ifPresent(services.cache()::forget);
+        } else if (target == Target.MIGRATION) {
+            collection.ifPresent(migrated -> refresh(migrated, operation));
+        } else if (target == Target.SHARD) {
             services.shards().refreshIfLoaded(operation);
         }
         return Forward.reply(reply);
+    }
+
+    /** The migration has committed, so a failed refresh must not fail the command. */
+    private void refresh(Namespace namespace, Operation operation) {
+        Operation refresh = Operation.ofProcess(
+                operation.command(), "admin", operation.deadline().atMost(REFRESH_TIMEOUT_MILLIS));
+        try {
+            var _ = services.cache().latest(namespace, refresh);
+        } catch (CommandException unreachable) {
+            services.cache().forget(namespace);
+        }
     }
 }
