@@ -5,6 +5,7 @@ import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.InMemoryNetwork;
 import io.ostraka.wire.transport.Link;
 import io.ostraka.wire.transport.Network;
+import io.ostraka.wire.transport.Transport;
 import java.io.IOException;
 import java.net.ConnectException;
 import java.time.Duration;
@@ -46,6 +47,7 @@ public final class LossyNetwork implements Network {
     private volatile Predicate<byte[]> dropped = _ -> false;
     private final AtomicLong lost = new AtomicLong();
     private final AtomicLong frames = new AtomicLong();
+    private final AtomicLong bytes = new AtomicLong();
     private final AtomicLong late = new AtomicLong();
 
     /**
@@ -104,6 +106,16 @@ public final class LossyNetwork implements Network {
         return frames.get();
     }
 
+    /** Returns the bytes of all requests and replies. */
+    public long bytesSent() {
+        return bytes.get();
+    }
+
+    /** Returns a transport to the same addresses whose messages are never lost, observed or counted. */
+    public Transport direct() {
+        return inner;
+    }
+
     public String summary() {
         return lost + " messages lost, " + late + " late";
     }
@@ -155,6 +167,7 @@ public final class LossyNetwork implements Network {
         @Override
         public byte[] receive() throws IOException {
             byte[] frame = link.receive();
+            bytes.addAndGet(frame == null ? 0 : frame.length);
             if (replyDelays.containsKey(address)) {
                 pause(replyDelays.get(address).toNanos());
             }
@@ -181,6 +194,7 @@ public final class LossyNetwork implements Network {
         @Override
         public void send(byte[] frame) throws IOException {
             frames.incrementAndGet();
+            bytes.addAndGet(frame.length);
             observer.accept(address, frame);
             if (happens(delays)) {
                 late.incrementAndGet();

@@ -71,6 +71,11 @@ final class Client {
         return untilKnown(database, command.append("lsid", session).append("txnNumber", new BsonInt64(++number)));
     }
 
+    /** Runs a command on the admin database until its outcome is known. */
+    void admin(String json) {
+        var _ = untilKnown("admin", BsonDocument.parse(json));
+    }
+
     /** All documents that a find gives. */
     List<BsonDocument> all(String database, BsonDocument find) {
         BsonDocument cursor = untilKnown(database, find).getDocument("cursor");

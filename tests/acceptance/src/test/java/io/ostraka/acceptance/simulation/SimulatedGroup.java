@@ -38,6 +38,8 @@ final class SimulatedGroup implements ReplicaGroup {
     private final ReentrantLock log = new ReentrantLock();
 
     private LogPosition position;
+    private long loggedEntries;
+    private long loggedBytes;
     private boolean deciding;
     private boolean closed;
     private Duration latency = Duration.ZERO;
@@ -112,6 +114,8 @@ final class SimulatedGroup implements ReplicaGroup {
             for (byte[] proposal : each.proposals) {
                 position = position.next(each.under.term());
                 entries.add(new LogEntry(position, each.under.term(), proposal));
+                loggedEntries++;
+                loggedBytes += proposal.length;
             }
         }
         List<Long> results = state.apply(entries);
@@ -141,6 +145,14 @@ final class SimulatedGroup implements ReplicaGroup {
             Thread unused = Thread.ofVirtual().name("decide").start(this::decideLater);
         }
         return proposed.outcome;
+    }
+
+    long loggedEntries() {
+        return loggedEntries;
+    }
+
+    long loggedBytes() {
+        return loggedBytes;
     }
 
     void slowWrites(Duration delay) {

@@ -11,6 +11,7 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
+import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
@@ -25,6 +26,7 @@ import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.BiConsumer;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 
@@ -119,6 +121,21 @@ final class World implements AutoCloseable {
                                 "{update: 'settings', updates: [{q: {_id: 'balanceByLoad'}, u: {$set: {enabled: false}}}]}"));
     }
 
+    /** Runs a workload on a thread of a new world. The network loses messages only once failures have begun. */
+    static void run(long seed, int shards, double lossRate, BiConsumer<World, LossyNetwork> workload) {
+        Scheduler scheduler = new Scheduler(seed);
+        LossyNetwork network = new LossyNetwork(scheduler, seed, lossRate, 0);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
+                WorldFolder folder = new WorldFolder()) {
+            scheduler.run(() -> {
+                try (World world = new World(
+                        scheduler, new Random(seed), network, folder.path(), resources, Mutant.NONE, shards)) {
+                    workload.accept(world, network);
+                }
+            });
+        }
+    }
+
     /** Starts the config server for index 0, and otherwise a shard. */
     private MemberProcess startMember(int index, int port) {
         String name = index == 0 ? "config" : "shard" + (index - 1);
@@ -159,6 +176,19 @@ final class World implements AutoCloseable {
     Client addRouter() {
         routers.add(RouterProcess.start(settings(), members.getFirst().connectionString()));
         return new Client(client, routers.getLast().address(), scheduler, ids);
+    }
+
+    Client clientOfRouter(int router) {
+        return new Client(client, routers.get(router).address(), scheduler, ids);
+    }
+
+    /** Returns the number of log entries that all replica sets have committed. */
+    long loggedEntries() {
+        return groups.stream().mapToLong(SimulatedGroup::loggedEntries).sum();
+    }
+
+    long loggedBytes() {
+        return groups.stream().mapToLong(SimulatedGroup::loggedBytes).sum();
     }
 
     Client clientOfShard(int shard) {
