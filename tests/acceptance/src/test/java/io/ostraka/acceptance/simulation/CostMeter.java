@@ -5,7 +5,6 @@ import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.Incoming;
 import java.io.IOException;
 import java.io.UncheckedIOException;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -63,15 +62,9 @@ final class CostMeter {
     Cost lowest(Supplier<Cost> measurement) {
         return Stream.generate(measurement)
                 .limit(ATTEMPTS)
-                .min(Comparator.comparingLong(Cost::messages).thenComparingLong(Cost::messageBytes))
+                .min(Comparator.comparingLong((Cost cost) -> cost.messages() + cost.entries())
+                        .thenComparingLong(cost -> cost.messageBytes() + cost.logBytes()))
                 .orElseThrow();
-    }
-
-    /** Returns the cost of a period that begins with the work, less that of an idle period. */
-    Cost aboveIdle(Duration period, Runnable work) {
-        Cost idle = of(() -> world.clock().pause(period.toNanos()));
-        return of(() -> World.together(List.of(work, () -> world.clock().pause(period.toNanos()))))
-                .minus(idle);
     }
 
     /** Returns the cost from the first request of one command to the last request of another. */

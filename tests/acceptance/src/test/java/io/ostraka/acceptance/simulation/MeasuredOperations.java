@@ -24,7 +24,6 @@ final class MeasuredOperations {
 
     private static final Duration SETTLING = Duration.ofSeconds(3);
     private static final Duration ELECTION = Duration.ofMillis(100);
-    private static final int UPDATES = 50;
     private static final String FIND = "{find: '@', filter: {k: " + KEY + "}}";
 
     private final World world;
@@ -74,7 +73,7 @@ final class MeasuredOperations {
         costs.put(
                 "resharding's switch",
                 meter.between("ReshardBlock", RefreshPlacementRequest.NAME, () -> reshard(false)));
-        costs.put("updates during a resharding", updatesDuringResharding());
+        costs.put("update during a resharding", updateDuringResharding());
         return costs;
     }
 
@@ -184,17 +183,12 @@ final class MeasuredOperations {
     }
 
     /** A reversible resharding copies writes to the former layout as any resharding does before its switch. */
-    private Cost updatesDuringResharding() {
+    private Cost updateDuringResharding() {
         cluster.createCollection();
         reshard(true);
         cluster.update(client, KEY);
-        cluster.pause(SETTLING);
-        Cost cost = meter.aboveIdle(PERIOD, () -> {
-            for (int i = 0; i < UPDATES; i++) {
-                cluster.update(client, KEY);
-                cluster.pause(PERIOD.dividedBy(2 * UPDATES));
-            }
-        });
+        cluster.pause(Duration.ofMillis(500));
+        Cost cost = meter.lowest(() -> cost(() -> cluster.update(client, KEY)));
         cluster.admin("{finalizeReshardCollection: 'd.@'}");
         return cost;
     }

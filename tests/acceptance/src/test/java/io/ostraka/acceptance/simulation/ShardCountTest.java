@@ -47,7 +47,7 @@ class ShardCountTest {
             config failover                  | n      | 1         | bytes       | 1           | 1        | 1       | 1
             shardCollection                  | n      | 1         | 1           | 1           | 1        | 1       | 1
             resharding's switch              | n^2    | log bytes | 1           | 1           | 1        | n       | 1
-            updates during a resharding      | 1      | 1         | 1           | 1           | 1        | 1       | 1
+            update during a resharding       | 1      | 1         | 1           | 1           | 1        | 1       | 1
             """;
 
     private static Map<String, Cost> smallCosts;
