@@ -53,9 +53,11 @@ enum Growth {
         return allows(small, large, ratio, WIDE);
     }
 
-    /** Whether a cost grew by more than the next lower order. Otherwise this order would hide a regression. */
+    /** Whether a cost grew by more than each lower order. Otherwise this order would hide a regression. */
     boolean isTight(Cost small, Cost large, double ratio) {
-        return this == CONSTANT || !values()[ordinal() - 1].allows(small, large, ratio, NARROW);
+        return Arrays.stream(values())
+                .takeWhile(growth -> growth != this)
+                .noneMatch(lower -> lower.allows(small, large, ratio, NARROW));
     }
 
     private boolean allows(Cost small, Cost large, double ratio, Margin margin) {

@@ -6,6 +6,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.ToIntFunction;
 import org.junit.jupiter.api.BeforeAll;
@@ -69,9 +70,15 @@ class ShardCountTest {
         declared.forEach((operation, growth) -> {
             Cost small = smallCosts.get(operation);
             Cost large = largeCosts.get(operation);
-            report.append("  %-32s  %-9s  %-50s  %s\n"
-                    .formatted(operation, growth.symbol(), small.summary(), large.summary()));
-            String cell = "'%s' for %s, from %s to %s".formatted(growth.symbol(), operation, small, large);
+            report.append(String.format(
+                    Locale.ROOT,
+                    "  %-32s  %-9s  %-50s  %s\n",
+                    operation,
+                    growth.symbol(),
+                    small.summary(),
+                    large.summary()));
+            String cell =
+                    String.format(Locale.ROOT, "'%s' for %s, from %s to %s", growth.symbol(), operation, small, large);
             if (!growth.allows(small, large, ratio)) {
                 differences.add("Grows faster than " + cell);
             } else if (!growth.isTight(small, large, ratio)) {
