@@ -83,7 +83,7 @@ public enum DataFormat {
     REFERENCE_SHARD_KEYS(9),
     /** A router polls all its change streams on a member at once, and asks the config servers which shards each needs. */
     ROUTED_CHANGE_STREAMS(9),
-    /** The config servers send a routing table in pages, a past one as a difference, or only a shard's version. */
+    /** The config servers send a routing table in pages, a past one as a difference, or only one shard's version or address. */
     PAGED_ROUTING(9),
     /** A drop, resharding or refinement can change the chunk documents after its commit. */
     BATCHED_CHUNK_CHANGES(9),

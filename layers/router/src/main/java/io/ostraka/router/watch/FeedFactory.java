@@ -117,7 +117,7 @@ final class FeedFactory {
     private ShardCursor reopen(ShardId shard, long time, RawDocument command, Operation background) {
         // A new shard with a removed one's name lacks its events.
         boolean onConfigServers = shard.equals(Shards.CATALOG) || shard.equals(ShardId.CONFIG);
-        if (!onConfigServers && !routing.shardsAt(time, background).contains(shard)) {
+        if (!onConfigServers && !routing.existedAt(shard, time, background)) {
             throw ResumableErrors.historyLost(shard);
         }
         Operation asClient = new Operation(

@@ -91,7 +91,19 @@ final class StreamRouting {
 
     /** Returns the current shards without those that were added after a time. It also reloads their addresses. */
     Set<ShardId> shardsAt(long time, Operation operation) {
-        BsonDocument reply = services.shards().requestPlacement(new GetShardsRequest().toBson(), operation);
+        return shardsAt(time, new GetShardsRequest(), operation);
+    }
+
+    /** Whether a shard still exists, and was not added after a time. */
+    boolean existedAt(ShardId shard, long time, Operation operation) {
+        boolean filters =
+                DataFormat.PAGED_ROUTING.isAllowedIn(services.shards().dataFormat(DataFormat.PAGED_ROUTING, operation));
+        return shardsAt(time, new GetShardsRequest(Optional.of(shard).filter(_ -> filters)), operation)
+                .contains(shard);
+    }
+
+    private Set<ShardId> shardsAt(long time, GetShardsRequest request, Operation operation) {
+        BsonDocument reply = services.shards().requestPlacement(request.toBson(), operation);
         Set<ShardId> shards = new TreeSet<>();
         for (BsonValue shard : reply.getArray("shards")) {
             if (Long.compareUnsigned(PlacementEvent.topologyTime(shard.asDocument()), time) <= 0) {

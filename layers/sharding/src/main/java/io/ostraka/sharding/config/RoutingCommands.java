@@ -59,7 +59,7 @@ import org.bson.BsonTimestamp;
  * { _configsvrGetShardVersion: "db.coll", shard }  →  { version: {e, t, v} }
  * { _configsvrGetDatabase: "db", collections: b? } →  { database: {primary, version}?, closed?, collections: {name: shard ...}? }
  * { _configsvrCreateDatabase: "db", primaryShard? } →  { database: {primary, version} }
- * { _configsvrGetShards: 1 }                      →  { shards: [row ...], chunkBytes, dataFormat }
+ * { _configsvrGetShards: 1, only? }               →  { shards: [row ...], chunkBytes, dataFormat }
  * { _configsvrGetStreamPlacement: "db.coll" }     →  { time, inDdl, version?, primary? }
  * { _configsvrRouterPing: "host:port", row }      →  { }
  * { _configsvrConfirm: 1 }                        →  { dataFormat }   only from the config servers' primary
@@ -135,7 +135,7 @@ final class RoutingCommands {
                         .handle((request, _) ->
                                 withTopologyTime(routingAt(request.at().orElseGet(applied), request, Optional::empty))),
                 CommandSpec.internal(GetShardsRequest.NAME, CommandRequirements.Kind.READ, GetShardsRequest::parse)
-                        .handle((_, _) -> shards()));
+                        .handle((request, _) -> shards(request)));
     }
 
     private BsonDocument routing(GetRoutingRequest request, Operation operation) {
@@ -259,13 +259,16 @@ final class RoutingCommands {
     private BsonDocument shards(GetShardsRequest request, Operation operation) {
         services.store().checkPresent();
         foreign.checkNotEmptied();
-        return shards();
+        return shards(request);
     }
 
-    private BsonDocument shards() {
+    private BsonDocument shards(GetShardsRequest request) {
         List<ShardRow> shards = services.catalog().shards();
         BsonArray rows = new BsonArray();
-        shards.stream().map(ShardRow::document).forEach(rows::add);
+        shards.stream()
+                .filter(shard -> request.only().map(shard.id()::equals).orElse(true))
+                .map(ShardRow::document)
+                .forEach(rows::add);
         return withDataFormat(new BsonDocument("shards", rows))
                 .append(GetShardsRequest.TOPOLOGY_TIME, topologyTime(shards))
                 .append("chunkBytes", new BsonInt64(services.settings().chunkBytes()));

@@ -59,7 +59,7 @@ class MillionChunksTest {
         Mongod member = new Mongod(root.resolve(directory), role, "--replSet", replicaSet);
         started.add(member);
         // With the tests' default collector, pauses would cause elections.
-        return member.start("-XX:-UseSerialGC", "-XX:+UseG1GC", "-XX:TieredStopAtLevel=4", heap);
+        return member.start("-XX:-UseSerialGC", "-XX:+UseG1GC", heap);
     }
 
     private MongoClient startRouter() {
@@ -84,14 +84,8 @@ class MillionChunksTest {
     }
 
     private MongoClient startCluster() throws IOException {
-        List<Document> members = new ArrayList<>();
-        for (int i = 0; i < 3; i++) {
-            configServers.add(member("config" + i, "--configsvr", "config", "-Xmx2g"));
-            members.add(
-                    new Document("_id", i).append("host", configServers.get(i).address()));
-        }
-        new Admin(configServers.getFirst().client())
-                .run(new Document("replSetInitiate", new Document("_id", "config").append("members", members)));
+        configServers.add(member("config0", "--configsvr", "config", "-Xmx2g"));
+        new Admin(configServers.getFirst().client()).run("{replSetInitiate: {}}");
         Awaiting.await(() -> configPrimary().isPresent());
         MongoClient client = startRouter();
         for (String name : List.of("a", "b")) {
@@ -100,6 +94,23 @@ class MillionChunksTest {
             new Admin(client).run(new Document("addShard", name + "/" + shard.address()));
         }
         return client;
+    }
+
+    /** The members join after the splits, which then take less than half the time. */
+    private void addConfigServer() throws IOException {
+        Mongod added = member("config" + configServers.size(), "--configsvr", "config", "-Xmx2g");
+        Admin primary = new Admin(configPrimary().orElseThrow().client());
+        Document config = primary.run("{replSetGetConfig: 1}").get("config", Document.class);
+        List<Document> members = new ArrayList<>(config.getList("members", Document.class));
+        members.add(new Document("_id", members.size()).append("host", added.address()));
+        config.append("members", members)
+                .append("version", config.getInteger("version") + 1)
+                .remove("term");
+        primary.run(new Document("replSetReconfig", config));
+        Awaiting.await(
+                Duration.ofMinutes(5),
+                () -> new Admin(added.client()).run("{hello: 1}").getBoolean("secondary", false));
+        configServers.add(added);
     }
 
     private static void step(String name, Runnable work) {
@@ -150,6 +161,8 @@ class MillionChunksTest {
             BulkSplits.split(admin, primary, "d.c", CHUNKS / 2 + 1, CHUNKS, MillionChunksTest::key);
         });
         assertThat(admin.config("chunks").estimatedDocumentCount()).isEqualTo(CHUNKS);
+        addConfigServer();
+        addConfigServer();
 
         MongoClient second = startRouter();
         step(

@@ -19,11 +19,12 @@ import org.junit.jupiter.params.provider.EnumSource;
  * cluster, and in one that is larger in a single {@link Dimension}. A cell fails if the cost grows faster than its
  * {@link Growth}, and also if a lower order would do.
  */
-@Tag("scaled")
+@Tag("long")
 class ShardCountTest {
     /**
      * {@code 1} is constant and {@code n} is linear. {@code bytes} is linear only in the size of messages and log entries.
      * {@code log bytes} is linear only in the size of log entries, because a shard logs all its ranges when one of them changes.
+     * One collection's balancer status needs the sizes of all collections, because a shard's load is their sum.
      */
     private static final String TABLE = """
             operation                        | shards | chunks    | collections | zone ranges | sessions | streams | routers
@@ -38,7 +39,7 @@ class ShardCountTest {
             repeated migration               | 1      | log bytes | 1           | 1           | 1        | n       | 1
             snapshot read across a migration | 1      | 1         | 1           | 1           | 1        | 1       | 1
             updateMany meets a migration     | n      | bytes     | 1           | 1           | 1        | 1       | 1
-            balancerCollectionStatus         | n      | 1         | 1           | 1           | 1        | 1       | 1
+            balancerCollectionStatus         | n      | 1         | bytes       | 1           | 1        | 1       | 1
             balancer round                   | n      | 1         | bytes       | 1           | 1        | 1       | 1
             console, overview                | n      | 1         | bytes       | 1           | 1        | 1       | n
             console, collection tabs         | n      | 1         | 1           | bytes       | 1        | 1       | 1

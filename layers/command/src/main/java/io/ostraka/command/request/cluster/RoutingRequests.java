@@ -117,8 +117,8 @@ public final class RoutingRequests {
         }
     }
 
-    /** Lists the shards. */
-    public record GetShardsRequest() {
+    /** Lists the shards, or only one of them, which needs {@link DataFormat#PAGED_ROUTING}. */
+    public record GetShardsRequest(Optional<ShardId> only) {
         public static final String NAME = "_configsvrGetShards";
 
         /** The field of every routing reply that holds the time at which the newest shard was added. */
@@ -127,12 +127,18 @@ public final class RoutingRequests {
         /** The reply's field with the config servers' data format. Releases before format 8 omit it. */
         public static final String DATA_FORMAT = "dataFormat";
 
+        public GetShardsRequest() {
+            this(Optional.empty());
+        }
+
         public static GetShardsRequest parse(Fields fields) {
-            return new GetShardsRequest();
+            return new GetShardsRequest(fields.string("only").map(ShardId::new));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonInt32(1));
+            BsonDocument command = new BsonDocument(NAME, new BsonInt32(1));
+            only.ifPresent(shard -> command.append("only", new BsonString(shard.name())));
+            return command;
         }
     }
 
