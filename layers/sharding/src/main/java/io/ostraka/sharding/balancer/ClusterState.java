@@ -71,7 +71,22 @@ public record ClusterState(List<Shard> shards, List<Collection> collections, Lis
             Set<KeyRange> jumbo,
             List<Zone> zones) {
         public Collection {
-            zones = zones.stream().sorted(Comparator.comparing(Zone::range)).toList();
+            zones = sortedAndDisjoint(zones);
+        }
+
+        /** Ranges that a client wrote to {@code config.tags} can overlap. The one that starts first keeps the shared keys. */
+        private static List<Zone> sortedAndDisjoint(List<Zone> zones) {
+            List<Zone> disjoint = new ArrayList<>();
+            byte[] reached = new byte[0];
+            for (Zone zone :
+                    zones.stream().sorted(Comparator.comparing(Zone::range)).toList()) {
+                byte[] max = zone.range().max();
+                if (Arrays.compareUnsigned(reached, max) < 0) {
+                    disjoint.add(new Zone(zone.range().intersection(new KeyRange(reached, max)), zone.name()));
+                    reached = max;
+                }
+            }
+            return List.copyOf(disjoint);
         }
 
         public UUID uuid() {

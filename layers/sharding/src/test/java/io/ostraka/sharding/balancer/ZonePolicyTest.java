@@ -81,6 +81,25 @@ class ZonePolicyTest {
     }
 
     @Test
+    void aDrainContinuesIfZoneRangesOverlap() {
+        List<Zone> zones = List.of(
+                new Zone(new KeyRange(KEY.lowest(), at(40)), "z"),
+                new Zone(new KeyRange(at(10), at(20)), "nested"),
+                new Zone(new KeyRange(at(30), at(50)), "later"));
+        ClusterState.Collection collection = collection(Collections.nCopies(6, A), zones);
+        ClusterState state = new ClusterState(
+                List.of(
+                        new ClusterState.Shard(A, true, Set.of(), Long.MAX_VALUE, 8),
+                        new ClusterState.Shard(B, false, Set.of("z", "later"), Long.MAX_VALUE, 8)),
+                List.of(collection));
+
+        assertThat(BalancerPolicy.preview(state, ClusterLoad.NONE, 6)).hasSize(6);
+        assertThat(collection.table().chunks())
+                .extracting(chunk -> collection.zoneOf(chunk.range()).orElse(""))
+                .containsExactly("z", "z", "z", "z", "later", "");
+    }
+
+    @Test
     void countsFollowAChangeOfTheZones() {
         ClusterState.Collection before =
                 collection(List.of(A, A, A), List.of(new Zone(new KeyRange(at(10), at(20)), "z")));
