@@ -2,12 +2,12 @@ package io.ostraka.acceptance.simulation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import java.util.Locale;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.time.Duration;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
@@ -53,11 +53,18 @@ class AbsentShardTest {
 
     private void assign(String database, String shard) {
         admin(String.format(Locale.ROOT, "{addShardToZone: '%s', zone: '%s'}", shard, shard));
-        admin(String.format(Locale.ROOT, "{updateZoneKeyRange: '%s.c', min: {k: {$minKey: 1}}, max: {k: {$maxKey: 1}}, zone: '%s'}", database, shard));
+        admin(String.format(
+                Locale.ROOT,
+                "{updateZoneKeyRange: '%s.c', min: {k: {$minKey: 1}}, max: {k: {$maxKey: 1}}, zone: '%s'}",
+                database,
+                shard));
     }
 
     private int chunksOn(String shard) {
-        return client.all("config", BsonDocument.parse(String.format(Locale.ROOT, "{find: 'chunks', filter: {shard: '%s'}}", shard)))
+        return client.all(
+                        "config",
+                        BsonDocument.parse(
+                                String.format(Locale.ROOT, "{find: 'chunks', filter: {shard: '%s'}}", shard)))
                 .size();
     }
 
@@ -144,6 +151,24 @@ class AbsentShardTest {
     }
 
     @Test
+    void aDatabaseWhoseDropWaitsForTheAbsentShardDoesNotStopMigrations() throws Exception {
+        simulate(_ -> {
+            admin("{enableSharding: 'dropped', primaryShard: 'shard0'}");
+            shard("later", "shard1", 1);
+            losePrimary(3);
+            Thread.ofVirtual()
+                    .start(() -> world.client().untilKnown("dropped", BsonDocument.parse("{dropDatabase: 1}")));
+            admin("{removeShard: 'shard0'}");
+            admin("{balancerStart: 1}");
+            world.clock().pause(Duration.ofSeconds(8).toNanos());
+
+            assign("later", "shard2");
+
+            await(20, () -> chunksOn("shard2") == 1);
+        });
+    }
+
+    @Test
     @Tag("long")
     void aSlowMigrationDoesNotDelayThoseOfOtherShards() throws Exception {
         simulate(_ -> {
@@ -151,7 +176,8 @@ class AbsentShardTest {
             shard("fast", "shard1", 12);
             client.write(
                     "slow",
-                    BsonDocument.parse(String.format(Locale.ROOT, "{insert: 'c', documents: [{k: 0, pad: '%s'}]}", "x".repeat(50_000))));
+                    BsonDocument.parse(String.format(
+                            Locale.ROOT, "{insert: 'c', documents: [{k: 0, pad: '%s'}]}", "x".repeat(50_000))));
             world.slowLargeWrites(2, Duration.ofSeconds(25));
             assign("slow", "shard2");
             assign("fast", "shard3");

@@ -351,7 +351,7 @@ public final class Balancer {
         }
         ShardId from = next.get().primary();
         try {
-            boolean moved = moves.sizes().awaitWhileAvailable(List.of(from, to.get()), deadline -> {
+            boolean moved = moves.sizes().awaitWhileAvailable(deadline -> {
                 var _ = services.driver()
                         .run(
                                 new MovePrimary(next.get().name(), from, to.get(), true),

@@ -168,15 +168,13 @@ public final class Defragmenter {
 
     private void unite(CollectionRow row, Pair pair, ChunkMigrations moves) {
         boolean moved = moves.sizes()
-                .awaitWhileAvailable(
-                        List.of(pair.moved.shard(), pair.stays.shard()),
-                        deadline -> moves.move(
-                                row.namespace(),
-                                pair.moved.min(),
-                                pair.moved.max(),
-                                pair.stays.shard(),
-                                false,
-                                operations.get().task("defragmentation", deadline)));
+                .awaitWhileAvailable(deadline -> moves.move(
+                        row.namespace(),
+                        pair.moved.min(),
+                        pair.moved.max(),
+                        pair.stays.shard(),
+                        false,
+                        operations.get().task("defragmentation", deadline)));
         if (!moved) {
             return;
         }

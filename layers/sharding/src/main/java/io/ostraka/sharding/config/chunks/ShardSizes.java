@@ -10,7 +10,6 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.protocol.ChunkRequests.DataSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.DataSizesReply;
 import io.ostraka.sharding.remote.ShardCaller;
-import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -83,9 +82,9 @@ public final class ShardSizes {
 
     /**
      * Waits for an operation that continues after its deadline and that a retry joins, such as a migration. Returns false,
-     * instead of waiting longer, once one of its shards is absent.
+     * instead of waiting longer, once any shard is absent: the operation may need a lock whose holder waits for that shard.
      */
-    public boolean awaitWhileAvailable(List<ShardId> shards, Consumer<Deadline> operation) {
+    public boolean awaitWhileAvailable(Consumer<Deadline> operation) {
         while (true) {
             Deadline deadline = Deadline.in(clock, CHECK_INTERVAL_MILLIS);
             try {
@@ -96,7 +95,7 @@ public final class ShardSizes {
                     throw error;
                 }
             }
-            if (!Collections.disjoint(askAvailable().absent().keySet(), shards)) {
+            if (!askAvailable().absent().isEmpty()) {
                 return false;
             }
         }
