@@ -68,7 +68,7 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
         if (target == Target.COLLECTION && needs().kind() == CommandRequirements.Kind.WRITE) {
             collection.ifPresent(services.cache()::forget);
         } else if (target == Target.MIGRATION) {
-            collection.ifPresent(migrated -> refresh(migrated, operation));
+            collection.filter(services.cache()::contains).ifPresent(migrated -> refresh(migrated, operation));
         } else if (target == Target.SHARD) {
             services.shards().refreshIfLoaded(operation);
         }

@@ -203,6 +203,12 @@ public final class RoutingCache {
         entries.clear();
     }
 
+    /** Whether a collection's routing has been loaded. */
+    public boolean contains(Namespace namespace) {
+        Entry entry = entries.get(namespace);
+        return entry != null && entry.routing != null;
+    }
+
     /** Forgets one collection. */
     public void forget(Namespace namespace) {
         entries.remove(namespace);

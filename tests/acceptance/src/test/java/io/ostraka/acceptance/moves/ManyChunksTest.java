@@ -66,6 +66,12 @@ class ManyChunksTest {
                 .append("toShard", shard));
     }
 
+    private static long fullLoads(Admin admin) {
+        return admin.run("{serverStatus: 1}")
+                .getEmbedded(List.of("shardingStatistics", "catalogCache", "countFullRefreshesStarted"), Number.class)
+                .longValue();
+    }
+
     @Test
     void pastAndPresentStayReadableThroughMigrationsAnOutageAndAResharding(@TempDir Path folder) {
         try (ClusterByHand cluster = new ClusterByHand(folder, 2, Balancer.Limits.DEFAULT, 600_000)) {
@@ -87,7 +93,12 @@ class ManyChunksTest {
                 admin.run(new Document("mergeChunks", "d.c").append("bounds", List.of(key(1_900), key(2_050))));
                 move(admin, 1_950, 2_001, "b");
                 times.add(snapshot(client));
+                admin.run("{flushRouterConfig: 1}");
+                long loads = fullLoads(admin);
                 move(admin, 1_000, 1_001, "b");
+                assertThat(fullLoads(admin))
+                        .as("a migration loads no unused table")
+                        .isEqualTo(loads);
                 assertComplete(client, times);
 
                 // Without a majority, a router must load the table from a config secondary.
