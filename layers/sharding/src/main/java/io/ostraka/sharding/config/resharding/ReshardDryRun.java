@@ -48,10 +48,10 @@ final class ReshardDryRun {
         BsonDocument sample = new ReshardEstimateRequest(
                         plan.namespace(), plan.key(), plan.simpleCollation(), convertsIndexes)
                 .toBson();
-        shards.forEach(shard -> estimate.add(
-                shard,
-                ReshardEstimateReply.parse(services.shards()
-                        .call(shard, sample, operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis())))));
+        estimate.sample(
+                shards,
+                shard -> ReshardEstimateReply.parse(services.shards()
+                        .call(shard, sample, operation.deadline().atMost(Timeouts.KEY_SAMPLE.millis()))));
         if (!rates.given()) {
             // Half of the client's time is left for a reply without the measurement.
             Deadline deadline = operation

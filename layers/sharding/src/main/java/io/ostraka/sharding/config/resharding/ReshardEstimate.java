@@ -8,6 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
+import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
@@ -15,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalDouble;
 import java.util.TreeMap;
+import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -61,6 +63,9 @@ final class ReshardEstimate {
         }
     }
 
+    /** Limits the sample requests to one shard, because each can scan its documents. */
+    private static final int MAX_REQUESTS = 8;
+
     private static final class Load {
         int chunks;
         long freeBytes;
@@ -91,20 +96,42 @@ final class ReshardEstimate {
         }
     }
 
+    /** Samples the shards. One that supplies several recipients is sampled once for each, so that their figures stay precise. */
+    void sample(List<ShardId> donors, Function<ShardId, ReshardEstimateReply> request) {
+        long recipients = shards.size();
+        Map<ShardId, ReshardEstimateReply> replies = new TreeMap<>();
+        donors.forEach(donor -> replies.put(donor, request.apply(donor)));
+        long documents = replies.values().stream()
+                .mapToLong(ReshardEstimateReply::documents)
+                .sum();
+        replies.forEach((donor, first) -> {
+            long requests = first.samples().size() < first.documents()
+                    ? Math.min(
+                            MAX_REQUESTS,
+                            Math.round((double) recipients * (double) first.documents() / (double) documents))
+                    : 1;
+            List<ReshardEstimateReply.Sample> samples = new ArrayList<>(first.samples());
+            for (int i = 1; i < requests; i++) {
+                samples.addAll(request.apply(donor).samples());
+            }
+            add(donor, first, samples);
+        });
+    }
+
     /** Distributes a shard's current data over the recipients. */
-    void add(ShardId shard, ReshardEstimateReply reply) {
+    private void add(ShardId shard, ReshardEstimateReply reply, List<ReshardEstimateReply.Sample> samples) {
         Load donor = shards.computeIfAbsent(shard, _ -> new Load());
         donor.freeBytes = reply.freeBytes();
         donor.sentBytes = reply.dataBytes();
         donor.oplogBytesPerSecond = reply.documents() > 0 ? reply.oplogBytesPerSecond() : 0;
         donor.oplogBytes = reply.oplogBytes();
-        sampled += reply.samples().size();
-        double weight = (double) reply.documents() / reply.samples().size();
+        sampled += samples.size();
+        double weight = (double) reply.documents() / samples.size();
         double byteWeight = (double) reply.dataBytes()
-                / reply.samples().stream()
+                / samples.stream()
                         .mapToLong(ReshardEstimateReply.Sample::dataBytes)
                         .sum();
-        for (ReshardEstimateReply.Sample sample : reply.samples()) {
+        for (ReshardEstimateReply.Sample sample : samples) {
             Load recipient = recipientsByMin.floorEntry(sample.key().getData()).getValue();
             recipient.documents += weight;
             frequencies.merge(sample.key(), 1, Integer::sum);
