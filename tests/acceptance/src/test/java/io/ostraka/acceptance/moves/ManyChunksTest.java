@@ -15,6 +15,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
+import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -72,6 +73,16 @@ class ManyChunksTest {
                 .longValue();
     }
 
+    private static void assertRetriedRefinementWaitsForAllBounds(Admin admin) {
+        String refine = "{refineCollectionShardKey: 'd.c', key: {k: 1, j: 1}}";
+        CompletableFuture<Document> first = CompletableFuture.supplyAsync(() -> admin.run(refine));
+        Awaiting.await(() -> admin.row("d.c").get("key", Document.class).containsKey("j"));
+        admin.run(refine);
+        assertThat(admin.config("chunks").countDocuments(Document.parse("{'min.j': {$exists: false}}")))
+                .isZero();
+        var _ = first.join();
+    }
+
     @Test
     void pastAndPresentStayReadableThroughMigrationsAnOutageAndAResharding(@TempDir Path folder) {
         try (ClusterByHand cluster = new ClusterByHand(folder, 2, Balancer.Limits.DEFAULT, 600_000)) {
@@ -99,6 +110,8 @@ class ManyChunksTest {
                 assertThat(fullLoads(admin))
                         .as("a migration loads no unused table")
                         .isEqualTo(loads);
+                data.createIndex(Document.parse("{k: 1, j: 1}"));
+                assertRetriedRefinementWaitsForAllBounds(admin);
                 assertComplete(client, times);
 
                 // Without a majority, a router must load the table from a config secondary.

@@ -105,6 +105,12 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
             }
         }
         if (row.key().equals(refined)) {
+            // After a failover, a retry can find the new key while the bounds of the chunks are still being extended.
+            BsonDocument id = Coordinator.id(RefineShardKey.TYPE, request.namespace.toString());
+            if (driver.running(id)
+                    .equals(Optional.of(new BsonDocument("key", row.key().toBson())))) {
+                driver.awaitFinished(id, operation);
+            }
             return RawDocument.EMPTY;
         }
         if (row.globalUniqueIndexes().isPresent()
