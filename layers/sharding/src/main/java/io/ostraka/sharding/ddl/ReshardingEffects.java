@@ -2,18 +2,14 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.Reshardings;
-import io.ostraka.sharding.protocol.ReshardingReplies.ReceiveReply;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardForgetRequest;
-import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPollRequest;
-import java.util.HashMap;
+import java.util.List;
 import java.util.Map;
-import java.util.Objects;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -126,10 +122,9 @@ final class ReshardingEffects {
     /** Waits for no reply: a recipient that is down must not keep the others' oplogs from being released at the expiry. */
     private Reshardings.Ask retain(Effect.Retain effect) {
         ReshardPlan plan = effect.plan();
-        Map<ShardId, CompletableFuture<?>> polls = new HashMap<>();
-        Set<ShardId> pollable = ConcurrentHashMap.newKeySet();
-        BsonDocument poll = new ReshardPollRequest(plan.id()).toBson();
-        Map<ShardId, String> errors = new ConcurrentHashMap<>();
+        List<RetainedRecipient> recipients = effect.commands().entrySet().stream()
+                .map(command -> new RetainedRecipient(steps, plan, command.getKey(), command.getValue()))
+                .toList();
         while (true) {
             CompletableFuture<Void> request = catalog.nextRequest();
             Reshardings.Ask ask = catalog.asked(plan);
@@ -140,30 +135,7 @@ final class ReshardingEffects {
                 throw ErrorCode.NO_SUCH_RESHARD_COLLECTION.because(
                         "The previous layout of '%s' has expired", plan.namespace());
             }
-            polls.values().removeIf(CompletableFuture::isDone);
-            effect.commands()
-                    .forEach((shard, command) -> polls.computeIfAbsent(
-                            shard,
-                            _ -> steps.callOnce(shard, pollable.remove(shard) ? poll : command)
-                                    .whenComplete((reply, error) -> {
-                                        if (error == null
-                                                && ReceiveReply.parse(reply).pollable()) {
-                                            pollable.add(shard);
-                                        }
-                                        String reason = error == null
-                                                ? ""
-                                                : String.valueOf(Objects.requireNonNullElse(error.getCause(), error)
-                                                        .getMessage());
-                                        if (!reason.equals(errors.put(shard, reason)) && error != null) {
-                                            LogEvent.log(
-                                                    LOG.atWarn(),
-                                                    20_000_960,
-                                                    "Shard {shard} is not updating the previous layout of {namespace}: {reason}",
-                                                    shard,
-                                                    plan.namespace(),
-                                                    reason);
-                                        }
-                                    })));
+            recipients.forEach(RetainedRecipient::poll);
             steps.await(request, RETAIN_POLL_MILLIS);
         }
     }

@@ -106,12 +106,14 @@ final class ReshardStream extends CopyStream {
         acknowledgeMillis = Math.max(
                 ACKNOWLEDGE_MILLIS,
                 ACKNOWLEDGE_MILLIS_PER_DONOR * request.donors().size());
-        nextAcknowledgment = Deadline.in(jobs.clock(), acknowledgeMillis);
         try (Snapshot snapshot = target.snapshots().open()) {
-            position = StoredRows.all(snapshot, progress).stream()
-                    .findFirst()
-                    .map(CopyPosition::in)
-                    .orElse(new CopyPosition(Optional.empty(), plan.isRevert(), donor.t0(), 0));
+            Optional<CopyPosition> resumed =
+                    StoredRows.all(snapshot, progress).stream().findFirst().map(CopyPosition::in);
+            position = resumed.orElse(new CopyPosition(Optional.empty(), plan.isRevert(), donor.t0(), 0));
+            // While another stream keeps failing, this one may be restarted more often than it would report.
+            nextAcknowledgment = resumed.isPresent()
+                    ? new Deadline(jobs.clock(), jobs.clock().nanos())
+                    : Deadline.in(jobs.clock(), acknowledgeMillis);
         }
     }
 

@@ -10,6 +10,7 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardPageRequest;
+import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardRowsRequest;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardSessionsRequest;
 import io.ostraka.sharding.protocol.VerificationRequests.VerifyRequest;
@@ -154,6 +155,44 @@ class CopyCostTest {
                         cluster.world().stepDown(0, Duration.ofMillis(10));
                     }))
                     .hasMessageContaining("almost filled the disk of shard 'shard0'");
+            cluster.world().settle();
+        });
+    }
+
+    @Test
+    void aLayoutThatOneDonorHasAbandonedPinsNoOtherOplog() {
+        CopyWorld.simulate(2, Mutant.NONE, cluster -> {
+            cluster.admin("{shardCollection: 'd.c', key: {k: 'hashed'}}");
+            insert(cluster, 10, "");
+            cluster.admin(json(RESHARD, 2));
+            Member full = cluster.world().shard(0);
+            full.oplogBounds()
+                    .set(
+                            OplogTruncator.Limits.of(20_000, 0),
+                            full.internal("resize", Deadline.never(cluster.scheduler())));
+            cluster.network().drop(frame -> CopyWorld.mentions(frame, ReshardRowsRequest.NAME));
+            insert(cluster, 20, "x".repeat(10_000));
+            cluster.pause(Duration.ofSeconds(12));
+            long free = full.diskMonitor().status().freeBytes();
+            full.diskMonitor().setReserve(free - Math.min(free / 3, 600 << 20));
+            cluster.pause(Duration.ofSeconds(2));
+            cluster.network().drop(_ -> false);
+            assertThatThrownBy(() -> cluster.admin(REVERT)).hasMessageContaining("Run finalizeReshardCollection");
+
+            insert(cluster, 10, "");
+            long written = cluster.world().shard(1).snapshots().time();
+            AtomicInteger restarts = new AtomicInteger();
+            cluster.network()
+                    .observe(
+                            frame -> restarts.addAndGet(CopyWorld.mentions(frame, ReshardReceiveRequest.NAME) ? 1 : 0));
+            cluster.pause(Duration.ofSeconds(25));
+            assertThat(StateCollection.RESHARD_DONORS
+                            .all(cluster.world().shard(1).snapshots())
+                            .getFirst()
+                            .startTime())
+                    .isGreaterThanOrEqualTo(written);
+            assertThat(restarts).as("each scans the copy's _id index").hasValueLessThanOrEqualTo(4);
+            cluster.admin("{finalizeReshardCollection: 'd.c'}");
             cluster.world().settle();
         });
     }
