@@ -12,6 +12,7 @@ import com.mongodb.client.model.changestream.FullDocument;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -31,6 +32,7 @@ import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.Document;
@@ -297,7 +299,23 @@ class ReversibleReshardingTest {
         void apply(ChangeList changes, CollectionEntry copy, StoredRecord document);
     }
 
+    /** Checked mode compares the counters with the records at some log indexes, and would stop the shard at the damage. */
+    private static void skipCheckedIndexes() {
+        while (true) {
+            try (WriteUnit unit = cluster.shard(0).writeUnits().begin()) {
+                long last = unit.snapshot().position().index();
+                // A background write can take the next index.
+                if (LongStream.rangeClosed(last + 1, last + 4).noneMatch(CheckedMode::samples)) {
+                    return;
+                }
+                unit.changes().noop(Namespace.parse("d.padding"), Optional.empty(), new BsonDocument());
+                commit(unit);
+            }
+        }
+    }
+
     private static void damageCopy(int id, Damage damage) {
+        skipCheckedIndexes();
         try (WriteUnit unit = cluster.shard(0).writeUnits().begin()) {
             Snapshot snapshot = unit.snapshot();
             CollectionEntry copy = snapshot.catalog().all().stream()
