@@ -227,7 +227,7 @@ final class MigrationFeed extends CopyFeed {
     /** Returns the next session records, except those that the recipient is known to have. */
     SessionBatch sessions(Optional<RecordId> after, Predicate<RecordId> stored) {
         pull.heard(jobs.clock().nanos());
-        return sessions().batchAfter(after, stored, _ -> false);
+        return sessions().batchAfter(after, stored);
     }
 
     /** Adds the changes that an oplog entry causes on the recipient. */

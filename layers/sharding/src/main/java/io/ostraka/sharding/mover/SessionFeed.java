@@ -44,13 +44,12 @@ public final class SessionFeed {
     }
 
     /**
-     * Returns the next records in storage order. Later changes to them are sent with the oplog entries.
+     * Returns the next records in storage order. Later changes to them are sent with the oplog entries. A session that has moved on
+     * to another collection sends only its txnNumber, so that the recipient rejects a delayed attempt of its earlier write.
      *
      * @param stored selects the records that the recipient already has
-     * @param superseding selects the records of other collections whose txnNumber the recipient needs
      */
-    public SessionBatch batchAfter(
-            Optional<RecordId> after, Predicate<RecordId> stored, Predicate<SessionRecord> superseding) {
+    public SessionBatch batchAfter(Optional<RecordId> after, Predicate<RecordId> stored) {
         List<RawDocument> records = new ArrayList<>();
         int bytes = 0;
         Optional<RecordId> last = Optional.empty();
@@ -66,7 +65,7 @@ public final class SessionFeed {
                         if (!stored.test(rows.id())) {
                             SessionRecord record = SessionRecord.of(rows.document());
                             boolean concerns = record.collections().contains(collection);
-                            if (concerns || (!toSelf && superseding.test(record))) {
+                            if (concerns || !toSelf) {
                                 records.add(
                                         concerns
                                                 ? encode(snapshot, record)

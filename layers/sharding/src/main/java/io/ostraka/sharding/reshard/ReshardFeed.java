@@ -69,16 +69,8 @@ final class ReshardFeed extends CopyFeed {
         return cloneBatch(after, donor.batchSize(recipient));
     }
 
-    /**
-     * Returns the next session records. A session that has moved on to another collection since the resharding began sends its
-     * txnNumber, so that the recipient rejects a delayed attempt of its earlier write.
-     */
     SessionBatch sessions(Optional<RecordId> after) {
-        return sessions()
-                .batchAfter(
-                        after,
-                        _ -> false,
-                        record -> record.wallMillis() >= donor.plan().wallMillis());
+        return sessions().batchAfter(after, _ -> false);
     }
 
     /** Returns the recipient's next changes. At the end of the oplog, it waits for one that concerns the recipient. */

@@ -143,6 +143,18 @@ class RetriesAfterCopiesTest {
                 .hasStackTraceContaining(APPLIED_TWICE);
     }
 
+    @Test
+    void aDelayedAttemptIsRejectedAfterAMigration() {
+        CopyWorld.simulate(2, Mutant.NONE, cluster -> {
+            cluster.admin("{shardCollection: 'd.c', key: {k: 1}}");
+            String document = insert(cluster);
+            Client client = retryable(cluster, update(document, "{$inc: {n: 1}}"));
+            var _ = client.write("d", BsonDocument.parse("{insert: 'other', documents: [{}]}"));
+            move(cluster, document, 1);
+            retryAll(cluster);
+        });
+    }
+
     private void moveOn(CopyWorld cluster) {
         cluster.admin("{shardCollection: 'd.c', key: {k: 1}}");
         cluster.holding(VerifyRequest.NAME, RESHARD, () -> {
