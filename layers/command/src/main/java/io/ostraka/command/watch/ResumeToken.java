@@ -57,6 +57,16 @@ public record ResumeToken(long time, int step, String shard, int row, Kind kind,
         return new ResumeToken(time, step, shard, row, kind, number);
     }
 
+    /** Whether this is the token of an event that was read without a router. */
+    public boolean isOfReplicaSet() {
+        return kind != Kind.HIGH_WATER && shard.isEmpty();
+    }
+
+    /** Returns the token that a router gives to the same event, if this one is from a replica set that has become a shard. */
+    public ResumeToken assignedTo(String name) {
+        return isOfReplicaSet() ? new ResumeToken(time, step, name, row, kind, fragment) : this;
+    }
+
     /** Returns the position just before the event. */
     public ResumeToken before() {
         return row == 0 ? afterStep(step - 1, shard) : new ResumeToken(time, step, shard, row - 1, Kind.INVALIDATE, 0);

@@ -65,11 +65,16 @@ final class FeedFactory {
      * @param now the start time if the client gave none. Each shard advances to it, so that every later write is reported.
      */
     List<ShardFeed> open(Set<ShardId> shards, ResumeToken start, Optional<BsonTimestamp> now) {
+        return open(shards, start.time(), start, now);
+    }
+
+    /** Opens cursors on the shards that had these names at the time {@code addedBy}, which can be after the start. */
+    List<ShardFeed> open(Set<ShardId> shards, long addedBy, ResumeToken start, Optional<BsonTimestamp> now) {
         if (shards.isEmpty()) {
             return List.of();
         }
         Map<ShardId, ShardFeed> feeds = new TreeMap<>();
-        shards.forEach(shard -> feeds.put(shard, create(shard, start.time(), start)));
+        shards.forEach(shard -> feeds.put(shard, create(shard, addedBy, start)));
         try {
             Function<ShardId, RawDocument> command = shard -> {
                 ShardFeed feed = Objects.requireNonNull(feeds.get(shard));

@@ -50,6 +50,9 @@ final class FeedSet {
     /** When to ask for a target. Empty if the feeds are those of the latest one. */
     private Optional<Deadline> targetDue = Optional.empty();
 
+    /** The addition of the first shard, if the stream has been reading that shard since an earlier time. */
+    private Optional<PlacementEvent.ShardAdded> firstShard = Optional.empty();
+
     private long lastEventTime;
 
     private FeedSet(FeedFactory factory, StreamRouting routing, ResumeToken start, Clock clock) {
@@ -64,6 +67,7 @@ final class FeedSet {
      *
      * @param target the stream's target, whose time can be before or after the start
      * @param now the start time if the client gave none
+     * @param firstShard the oldest shard, if it was added after the start
      */
     static FeedSet open(
             FeedFactory factory,
@@ -71,15 +75,33 @@ final class FeedSet {
             Optional<StreamTarget> target,
             ResumeToken start,
             Optional<BsonTimestamp> now,
+            Optional<PlacementEvent.ShardAdded> firstShard,
             Operation operation) {
         FeedSet set = new FeedSet(factory, routing, start, operation.deadline().clock());
         try {
-            set.openFeeds(target, now, operation);
+            firstShard.ifPresentOrElse(set::openBeforeCluster, () -> set.openFeeds(target, now, operation));
             return set;
         } catch (RuntimeException failed) {
             set.close();
             throw failed;
         }
+    }
+
+    /**
+     * Starts in the history that the first shard had as a replica set. If an even older shard existed, the catalog has its
+     * removal, because a cluster cannot remove its last shard.
+     */
+    private void openBeforeCluster(PlacementEvent.ShardAdded first) {
+        ResumeToken added = ResumeToken.highWater(first.topologyTime() - 1);
+        ShardFeed catalog =
+                factory.open(Set.of(Shards.CATALOG), added, Optional.empty()).getFirst();
+        feeds.put(Shards.CATALOG, catalog);
+        checkNoShardWasRemoved(catalog);
+        firstShard = Optional.of(first);
+        readsAll = true;
+        scheduleTarget();
+        factory.open(Set.of(first.shard()), first.topologyTime(), start, Optional.empty())
+                .forEach(feed -> feeds.put(feed.shard(), feed));
     }
 
     private void openFeeds(Optional<StreamTarget> target, Optional<BsonTimestamp> now, Operation operation) {
@@ -155,7 +177,7 @@ final class FeedSet {
         switch (event) {
             case PlacementEvent.ShardAdded(ShardId shard, long topologyTime) -> {
                 // A feed exists already if the same write has added the stream's database.
-                if (remove(shard) || readsAll) {
+                if (!firstShard.equals(Optional.of(event)) && (remove(shard) || readsAll)) {
                     add(shard, topologyTime, time - 1);
                 }
             }

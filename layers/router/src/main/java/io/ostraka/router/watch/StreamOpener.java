@@ -27,14 +27,12 @@ public final class StreamOpener {
     public OpenCursor open(StreamSpec spec, Operation operation) {
         ReadTimes times = services.gather().times();
         BsonTimestamp seen = times.afterClient(operation);
-        Optional<ResumeToken> given = spec.stage().start();
-        if (given.filter(token -> token.kind() != ResumeToken.Kind.HIGH_WATER
-                        && token.shard().isEmpty())
-                .isPresent()) {
-            throw ErrorCode.INVALID_RESUME_TOKEN.because(
-                    "Bad resume token: it is from a replica set, not from this sharded cluster. Use startAtOperationTime.");
-        }
         StreamRouting routing = new StreamRouting(services, spec.stage(), spec.condition(), operation);
+        // The cluster continues the history of its first shard.
+        Optional<PlacementEvent.ShardAdded> first = spec.stage().start().map(_ -> routing.oldestShard(operation));
+        Optional<ResumeToken> given = spec.stage()
+                .start()
+                .map(token -> token.assignedTo(first.orElseThrow().shard().name()));
         Optional<StreamTarget> target = routing.target(operation);
         Optional<BsonTimestamp> now = given.isPresent()
                 ? Optional.empty()
@@ -42,8 +40,44 @@ public final class StreamOpener {
         ResumeToken start =
                 given.orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));
         FeedFactory factory = new FeedFactory(services, pollers, routing, spec, operation);
+        if (spec.stage().start().filter(ResumeToken::isOfReplicaSet).isPresent()) {
+            checkHasEvent(factory, first.orElseThrow(), start.time());
+        }
         return new ClusterStream(
-                FeedSet.open(factory, routing, target, start, now, operation), spec, start, services.time());
+                FeedSet.open(
+                        factory,
+                        routing,
+                        target,
+                        start,
+                        now,
+                        first.filter(added -> Long.compareUnsigned(start.time(), added.topologyTime()) < 0),
+                        operation),
+                spec,
+                start,
+                services.time());
+    }
+
+    /** A token does not name its replica set. The earlier events of one that joined later are not in the cluster's history. */
+    private static void checkHasEvent(FeedFactory factory, PlacementEvent.ShardAdded first, long time) {
+        ShardFeed feed = factory.open(
+                        Set.of(first.shard()),
+                        first.topologyTime(),
+                        ResumeToken.highWater(time - 1),
+                        Optional.of(new BsonTimestamp(time)))
+                .getFirst();
+        try {
+            if (feed.batchEnd().compareTo(ResumeToken.highWater(time)) >= 0
+                    && feed.buffered().stream()
+                            .noneMatch(event -> ResumeToken.ofEvent(event).time() == time)) {
+                throw ErrorCode.CHANGE_STREAM_HISTORY_LOST
+                        .because(
+                                "Cannot resume the change stream: its token is from a replica set, but the cluster's oldest shard, '%s', has no such event for this pipeline. Start from a later time.",
+                                first.shard().name())
+                        .labelled("NonResumableChangeStreamError");
+            }
+        } finally {
+            feed.close();
+        }
     }
 
     /** Returns the shards that the stream reads once it has caught up. */

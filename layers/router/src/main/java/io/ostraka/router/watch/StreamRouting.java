@@ -14,6 +14,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.EventTargeter;
+import java.util.Comparator;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -92,6 +93,22 @@ final class StreamRouting {
     /** Returns the current shards without those that were added after a time. It also reloads their addresses. */
     Set<ShardId> shardsAt(long time, Operation operation) {
         return shardsAt(time, new GetShardsRequest(), operation);
+    }
+
+    /** Returns the current shard that was added first. Throws ShardNotFound if there is none. */
+    PlacementEvent.ShardAdded oldestShard(Operation operation) {
+        return services
+                .shards()
+                .requestPlacement(new GetShardsRequest().toBson(), operation)
+                .getArray("shards")
+                .stream()
+                .map(BsonValue::asDocument)
+                .map(row -> new PlacementEvent.ShardAdded(
+                        new ShardId(row.getString("_id").getValue()), PlacementEvent.topologyTime(row)))
+                .min(Comparator.comparing(PlacementEvent.ShardAdded::topologyTime, Long::compareUnsigned))
+                .orElseThrow(
+                        () -> ErrorCode.SHARD_NOT_FOUND.because(
+                                "Cannot resume a change stream: the cluster has no shard. Add the replica set with sh.addShard() first."));
     }
 
     /** Whether a shard still exists, and was not added after a time. */

@@ -1,0 +1,145 @@
+package io.ostraka.acceptance.moves;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
+
+import com.mongodb.MongoCommandException;
+import com.mongodb.client.ChangeStreamIterable;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.changestream.ChangeStreamDocument;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.acceptance.support.InProcess;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonTimestamp;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
+
+/** Routers resume the change streams of the replica set that became the first shard. */
+@Timeout(value = 120, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+class StreamsFromReplicaSetTest {
+    private static final int LAST = 9;
+
+    private static MongoCollection<Document> data(MongoClient client) {
+        return client.getDatabase("d").getCollection("c");
+    }
+
+    private static void insert(MongoClient client, int... ids) {
+        data(client)
+                .insertMany(IntStream.of(ids)
+                        .mapToObj(id -> new Document("_id", id))
+                        .toList());
+    }
+
+    private static List<ChangeStreamDocument<Document>> through(int id, ChangeStreamIterable<Document> stream) {
+        List<ChangeStreamDocument<Document>> events = new ArrayList<>();
+        try (var cursor = stream.cursor()) {
+            while (events.isEmpty() || id(events.getLast()) != id) {
+                events.add(cursor.next());
+            }
+        }
+        return events;
+    }
+
+    private static int id(ChangeStreamDocument<Document> event) {
+        return event.getDocumentKey().getInt32("_id").getValue();
+    }
+
+    private static void assertFrom(int first, ChangeStreamIterable<Document> stream) {
+        assertThat(through(LAST, stream))
+                .extracting(StreamsFromReplicaSetTest::id)
+                .isEqualTo(IntStream.rangeClosed(first, LAST).boxed().toList());
+    }
+
+    private static void assertFails(ChangeStreamIterable<Document> stream, String codeName) {
+        assertThatThrownBy(() -> through(LAST, stream))
+                .isInstanceOfSatisfying(
+                        MongoCommandException.class,
+                        e -> assertThat(e.getErrorCodeName()).isEqualTo(codeName));
+    }
+
+    @Test
+    void eachEventArrivesOnceFromBeforeTheConfigServersExisted(@TempDir Path folder) {
+        int port = ChildProcess.freePorts(1);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
+            List<ChangeStreamDocument<Document>> old;
+            try (MemberProcess member =
+                            InProcess.start(MemberProcess.Kind.ALONE, folder.resolve("rs"), "rs", port, resources, 0);
+                    MongoClient direct = ClusterByHand.direct(member.address())) {
+                new Admin(direct).run("{replSetInitiate: {}}");
+                Awaiting.await(() -> new Admin(direct).run("{hello: 1}").getBoolean("isWritablePrimary"));
+                var start = new Admin(direct).run("{ping: 1}").get("operationTime", BsonTimestamp.class);
+                insert(direct, 1, 2, 3);
+                old = through(3, data(direct).watch().startAtOperationTime(start));
+            }
+            try (MemberProcess member =
+                            InProcess.start(MemberProcess.Kind.SHARD, folder.resolve("rs"), "rs", port, resources, 0);
+                    MongoClient direct = ClusterByHand.direct(member.address());
+                    ClusterByHand cluster = new ClusterByHand(folder, 1);
+                    MongoClient client = cluster.client()) {
+                insert(direct, 4);
+                assertFails(data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ShardNotFound");
+                new Admin(client).run(new Document("addShard", "rs/" + member.address()).append("name", "first"));
+                insert(direct, 5, 6);
+                var late = through(
+                        5, data(direct).watch().resumeAfter(old.getLast().getResumeToken()));
+                BsonDocument foreign = addSecondShardAndWrite(cluster, client);
+                assertFails(data(client).watch().resumeAfter(foreign), "ChangeStreamHistoryLost");
+
+                assertFrom(2, data(client).watch().resumeAfter(old.getFirst().getResumeToken()));
+                assertFrom(
+                        1,
+                        data(client).watch().startAtOperationTime(old.getFirst().getClusterTime()));
+                assertFrom(3, client.watch().startAfter(old.get(1).getResumeToken()));
+                assertFrom(6, data(client).watch().resumeAfter(late.getLast().getResumeToken()));
+                var routed = through(
+                        2, data(client).watch().resumeAfter(old.getFirst().getResumeToken()));
+                assertFrom(
+                        3,
+                        client.getDatabase("d")
+                                .watch()
+                                .resumeAfter(routed.getLast().getResumeToken()));
+
+                new Admin(client).run("{balancerStart: 1}");
+                Awaiting.await(() -> new Admin(client)
+                        .run("{removeShard: 'first'}")
+                        .getString("state")
+                        .equals("completed"));
+                assertFails(
+                        data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ChangeStreamHistoryLost");
+            }
+        }
+    }
+
+    /** The second shard has an earlier life with the same collection, which no stream may replay. Returns a token of that life. */
+    private static BsonDocument addSecondShardAndWrite(ClusterByHand cluster, MongoClient client) {
+        String host = cluster.set(MemberProcess.Kind.SHARD, "second", 1).getFirst();
+        BsonDocument token;
+        try (MongoClient second = ClusterByHand.direct(host);
+                var stream = data(second).watch().cursor()) {
+            insert(second, -1);
+            token = stream.next().getResumeToken();
+            second.getDatabase("d").drop();
+        }
+        Admin admin = new Admin(client);
+        admin.run("{balancerStop: 1}");
+        admin.run(new Document("addShard", "second/" + host));
+        admin.run("{shardCollection: 'd.c', key: {_id: 1}}");
+        insert(client, 7);
+        admin.run("{moveRange: 'd.c', min: {_id: 5}, toShard: 'second'}");
+        insert(client, 8, LAST);
+        return token;
+    }
+}
