@@ -286,6 +286,7 @@ public final class MemberProcess implements AutoCloseable {
                         foundation.address(),
                         member.set()::connectionString,
                         settings.balancer,
+                        new ConfigUsers(new MemberUserStore(member.snapshots(), member.atomicWrite(), member.set())),
                         () -> new RoutedIndexWorker(
                                 clusterServices(process, member.set().connectionString()))));
         return ClusterRole.of(

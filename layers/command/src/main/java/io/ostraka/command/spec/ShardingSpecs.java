@@ -31,6 +31,12 @@ public final class ShardingSpecs {
             "abortUnshardCollection",
             admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
             "abortunshardcollection");
+    /** The option of {@code addShard} that copies the shard's users and roles. */
+    public static final String ADOPT_USERS = "adoptUsers";
+
+    /** The name under which a router forwards that option. Earlier routers forward it without authorizing it. */
+    public static final String ADD_SHARD_WITH_USERS = "_configsvrAddShardWithUsers";
+
     public static final CommandSpec<Fields> ADD_SHARD =
             CommandSpec.of("addShard", admin("addShard", WRITE), "addshard").with(LOCALHOST_SETUP);
     public static final CommandSpec<Fields> ADD_SHARD_TO_ZONE =

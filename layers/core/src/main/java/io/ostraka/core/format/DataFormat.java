@@ -77,6 +77,8 @@ public enum DataFormat {
     SHARD_KEYS_IN_PAGE_TOKENS(9),
     /** Oplog entries name the command that wrote them, if it can write several documents. */
     WRITE_IDS(9),
+    /** The config servers can copy the users and roles of the first shard. */
+    ADOPTED_USERS(9),
     /** The snapshot history lasts an hour or as the cluster sets it, and range deletions can wait for it. */
     LONG_HISTORY(9),
     /** A shard key can lead through a field of a DBRef. Earlier releases cannot load such a key. */

@@ -24,7 +24,7 @@ public final class ClusterCommands {
                 new ForwardedCommand(services, ShardingSpecs.ABORT_MOVE_COLLECTION, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.ABORT_RESHARD_COLLECTION, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.ABORT_UNSHARD_COLLECTION, Target.COLLECTION, true),
-                new ForwardedCommand(services, ShardingSpecs.ADD_SHARD, Target.SHARD, true),
+                new ForwardedAddShard(services),
                 new ForwardedCommand(services, ShardingSpecs.ADD_SHARD_TO_ZONE, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.BALANCER_COLLECTION_STATUS, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.BALANCER_START, Target.OTHER, true),

@@ -26,8 +26,6 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
         CHUNKS,
         /** A collection of which one range moves, so the cached routing table needs only the changed chunks. */
         MIGRATION,
-        /** A shard, whose addresses may change. */
-        SHARD,
         OTHER
     }
 
@@ -46,7 +44,7 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
 
     private static Optional<Namespace> namespace(Fields fields, Target target) {
         fields.ignoreUnknown();
-        if (target == Target.SHARD || target == Target.OTHER) {
+        if (target == Target.OTHER) {
             return Optional.empty();
         }
         if (fields.ownString().indexOf('.') < 0) {
@@ -69,8 +67,6 @@ final class ForwardedCommand extends DeclaredCommand<Optional<Namespace>> {
             collection.ifPresent(services.cache()::forget);
         } else if (target == Target.MIGRATION) {
             collection.filter(services.cache()::contains).ifPresent(migrated -> refresh(migrated, operation));
-        } else if (target == Target.SHARD) {
-            services.shards().refreshIfLoaded(operation);
         }
         return Forward.reply(reply);
     }

@@ -53,6 +53,7 @@ public final class Authorizer {
         rule(UserRules::usersInfo, "usersInfo");
         rule(UserRules::rolesInfo, "rolesInfo");
         rule(UserRules::restore, "_mergeAuthzCollections");
+        rule(UserRules::addShard, "addShard");
         rule(this::explain, "explain");
 
         rule(this::killCursors, "killCursors");

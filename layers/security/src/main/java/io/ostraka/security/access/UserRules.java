@@ -1,6 +1,7 @@
 package io.ostraka.security.access;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.security.privilege.Privileges;
 import io.ostraka.security.privilege.Resource;
 import io.ostraka.security.user.QualifiedName;
@@ -87,6 +88,15 @@ final class UserRules {
             QualifiedName.parseAll(fields.own(), kind, fields.database()).stream()
                     .filter(own.negate())
                     .forEach(name -> caller.require(Resource.ofDatabase(name.database()), action));
+        }
+    }
+
+    /** A shard's users can belong to any database and hold any role. */
+    static void addShard(Caller caller, Fields fields) {
+        caller.require(Resource.CLUSTER, "addShard");
+        if (fields.bool(ShardingSpecs.ADOPT_USERS, false)) {
+            caller.require(
+                    Resource.ALL_DATABASES, "createUser", "createRole", "grantRole", "setAuthenticationRestriction");
         }
     }
 

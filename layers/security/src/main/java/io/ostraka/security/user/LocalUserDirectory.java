@@ -111,16 +111,20 @@ public record LocalUserDirectory(
     }
 
     private Command<?> atomically(CommandSpec<Fields> spec, BiFunction<Fields, UserStore.Writer, BsonDocument> change) {
-        BsonString schema = new BsonString("authSchema");
         return spec.handle((fields, operation) -> store.write(operation, writer -> {
-            // mongorestore reads this document from a dump before it restores users.
-            if (writer.get(UserStore.VERSIONS, schema).isEmpty()) {
-                writer.put(
-                        UserStore.VERSIONS,
-                        new BsonDocument("_id", schema).append("currentVersion", AuthParameters.SCHEMA_VERSION));
-            }
+            recordSchema(writer);
             return strictly(fields, strict -> change.apply(strict, writer));
         }));
+    }
+
+    /** Stores the document that mongorestore reads from a dump before it restores users. */
+    static void recordSchema(UserStore.Writer writer) {
+        BsonString schema = new BsonString("authSchema");
+        if (writer.get(UserStore.VERSIONS, schema).isEmpty()) {
+            writer.put(
+                    UserStore.VERSIONS,
+                    new BsonDocument("_id", schema).append("currentVersion", AuthParameters.SCHEMA_VERSION));
+        }
     }
 
     /** Rejects the command if it has a field that the body did not read, or a value of the wrong type. */

@@ -59,6 +59,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.config.services.ShardingSettings;
 import io.ostraka.sharding.config.shards.AddShardCommand;
+import io.ostraka.sharding.config.shards.ClusterUsers;
 import io.ostraka.sharding.config.shards.DrainCommands;
 import io.ostraka.sharding.config.shards.RejoinCheck;
 import io.ostraka.sharding.config.shards.ShardCommands;
@@ -102,6 +103,7 @@ public final class ConfigServer implements AutoCloseable {
             String address,
             Supplier<String> connectionString,
             Balancer.Limits balancer,
+            ClusterUsers users,
             Supplier<GlobalIndexWorker> indexWorkers) {}
 
     private final TaskScope term;
@@ -388,6 +390,7 @@ public final class ConfigServer implements AutoCloseable {
         AddShardCommand adding = new AddShardCommand(
                 services, () -> clusterId, parts.connectionString(), balancer::wake, foreign::awaitNotEmptied);
         all.add(adding);
+        all.add(adding.withUsers(parts.users()));
         all.addAll(
                 new DrainCommands(services, new ShardDrainer(services, blockers, balancer), adding, transitions).all());
         all.add(RejoinCheck.command(services.catalog()));

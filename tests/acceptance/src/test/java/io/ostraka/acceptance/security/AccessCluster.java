@@ -43,6 +43,10 @@ final class AccessCluster implements AutoCloseable {
     private final StartParameters parameters;
 
     AccessCluster(Path directory, String... parameters) {
+        this(directory, List.of("shard0", "shard1"), parameters);
+    }
+
+    AccessCluster(Path directory, List<String> shards, String... parameters) {
         this.parameters = StartParameters.of(List.of(parameters));
         this.directory = directory;
         auditLog = directory.resolve("audit.json");
@@ -53,7 +57,7 @@ final class AccessCluster implements AutoCloseable {
         router = startRouter(config);
         otherRouter = startRouter(config);
         List.of(member, router).forEach(AccessCluster::createRoot);
-        for (String name : List.of("shard0", "shard1")) {
+        for (String name : shards) {
             new Admin(client(router, "root"))
                     .run(format(
                             "{addShard: '%s'}",
@@ -118,7 +122,7 @@ final class AccessCluster implements AutoCloseable {
                 .withSecurity(SecuritySettings.withKey("sharedSecret").withAuditPath(auditLog));
     }
 
-    private MemberProcess start(MemberProcess.Kind kind, String name) {
+    MemberProcess start(MemberProcess.Kind kind, String name) {
         MemberProcess process = MemberProcess.start(
                 settings(),
                 new MemberProcess.Settings(

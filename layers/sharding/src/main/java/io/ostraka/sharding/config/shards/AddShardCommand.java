@@ -4,6 +4,8 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
@@ -47,6 +49,7 @@ import org.bson.types.ObjectId;
  * same name. Asking again changes nothing but the addresses, as far as {@link ShardBinding} allows.
  * Shards report their own addresses with {@code existingOnly: true}, so that a removed shard does not rejoin.
  * With {@code registerInZones: [zone]} as well, a new shard is added if {@link SelfRegistration} allows it.
+ * With {@code adoptUsers: true}, {@link UserAdoption} copies the first shard's users.
  */
 public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Request> {
     record Request(
@@ -73,13 +76,48 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
             Supplier<String> configConnectionString,
             Runnable wakeBalancer,
             Consumer<Operation> checkNotEmptied) {
-        super(ShardingSpecs.ADD_SHARD.forwarded().withParser(AddShardCommand::parseRequest));
+        super(ShardingSpecs.ADD_SHARD.forwarded().withParser(AddShardCommand::parseWithoutUsers));
         this.services = services;
         this.wakeBalancer = wakeBalancer;
         this.checkNotEmptied = checkNotEmptied;
         binding = new ShardBinding(services, clusterId);
         this.clusterId = clusterId;
         this.configConnectionString = configConnectionString;
+    }
+
+    /** Returns the command that a router sends once it has authorized {@code adoptUsers}. */
+    public Command<?> withUsers(ClusterUsers users) {
+        UserAdoption adoption = new UserAdoption(services, users);
+        return CommandSpec.internal(ShardingSpecs.ADD_SHARD_WITH_USERS, needs().kind(), AddShardCommand::parseWithUsers)
+                .handle((request, operation) -> {
+                    // Attaching a detached replica set would be a change before the roles have been compared.
+                    Joining joining = identify(request, /* attach= */ false, operation);
+                    return services.withShardsLocked(operation, () -> {
+                        var _ = joined(joining, true, operation);
+                        BsonDocument reply = reply(joining);
+                        reply.putAll(adoption.around(
+                                () -> addLocked(joining, request.authority, operation),
+                                joining.id,
+                                joining.primary,
+                                operation));
+                        return reply;
+                    });
+                });
+    }
+
+    private static Request parseWithoutUsers(Fields fields) {
+        if (fields.bool(ShardingSpecs.ADOPT_USERS, false)) {
+            throw INVALID_OPTIONS.because("This router does not support adoptUsers. Upgrade it first.");
+        }
+        return parseRequest(fields);
+    }
+
+    private static Request parseWithUsers(Fields fields) {
+        Request request = parseRequest(fields);
+        if (request.authority != Authority.OPERATOR || request.registerInZones.isPresent()) {
+            throw INVALID_OPTIONS.because("adoptUsers cannot be combined with force, existingOnly or registerInZones");
+        }
+        return request;
     }
 
     private static Request parseRequest(Fields fields) {
@@ -121,7 +159,18 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
             // With a new shard, emptied config servers would pass for those of a new cluster.
             checkNotEmptied.accept(operation);
         }
-        BsonDocument hello = hello(request, operation);
+        Joining joining = identify(request, request.authority != Authority.REPORT, operation);
+        request.registerInZones.ifPresentOrElse(
+                zones -> register(joining, zones, operation), () -> add(joining, request.authority, operation));
+        return RawDocument.of(reply(joining));
+    }
+
+    private static BsonDocument reply(Joining joining) {
+        return new BsonDocument("shardAdded", new BsonString(joining.id.name()));
+    }
+
+    private Joining identify(Request request, boolean attach, Operation operation) {
+        BsonDocument hello = hello(request, attach, operation);
         String set = hello.getString("setName", new BsonString("")).getValue();
         if (hello.containsKey("msg") && hello.getString("msg").getValue().equals("isdbgrid")) {
             throw ILLEGAL_OPERATION.because("%s is a router (mongos), not a shard", request.hosts.getFirst());
@@ -159,10 +208,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         }
         String primary = primary(hello, hosts);
         checkLeadsTo(set, primary, operation);
-        Joining joining = new Joining(id, set, hosts, primary);
-        request.registerInZones.ifPresentOrElse(
-                zones -> register(joining, zones, operation), () -> add(joining, request.authority, operation));
-        return RawDocument.of(new BsonDocument("shardAdded", new BsonString(id.name())));
+        return new Joining(id, set, hosts, primary);
     }
 
     /** A configured address such as localhost can lead to another replica set from here, which would then join instead. */
@@ -178,7 +224,8 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
 
     /** Whether who answers there is of a set: members that have moved are known by their old addresses for a moment. */
     private boolean isOf(String set, String host, Operation operation) {
-        BsonDocument hello = hello(new Request(set, List.of(host), Optional.empty(), Authority.REPORT), operation);
+        BsonDocument hello =
+                hello(new Request(set, List.of(host), Optional.empty(), Authority.REPORT), false, operation);
         return hello.getString("setName", new BsonString("")).getValue().equals(set);
     }
 
@@ -192,11 +239,11 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         String set = connection.substring(0, connection.indexOf('/'));
         List<String> hosts =
                 Arrays.asList(connection.substring(connection.indexOf('/') + 1).split(","));
-        BsonDocument hello = hello(new Request(set, hosts, Optional.empty(), Authority.REPORT), operation);
+        BsonDocument hello = hello(new Request(set, hosts, Optional.empty(), Authority.REPORT), false, operation);
         add(new Joining(ShardId.CONFIG, set, hosts, primary(hello, hosts)), Authority.OPERATOR, operation);
     }
 
-    private BsonDocument hello(Request request, Operation operation) {
+    private BsonDocument hello(Request request, boolean attach, Operation operation) {
         CommandException last = null;
         List<String> detached = new ArrayList<>();
         for (String host : request.hosts) {
@@ -205,7 +252,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                         .call(host, "admin", new BsonDocument("hello", new BsonInt32(1)), operation.deadline());
             } catch (CommandException e) {
                 last = e;
-                if (e.code() == ErrorCode.NOT_PRIMARY_OR_SECONDARY && request.authority != Authority.REPORT) {
+                if (e.code() == ErrorCode.NOT_PRIMARY_OR_SECONDARY && attach) {
                     detached.add(host);
                 }
             }
@@ -213,7 +260,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
         for (String host : detached) {
             try {
                 binding.attach(host, request.set, request.name, request.authority, operation);
-                return hello(new Request(request.set, List.of(host), request.name, Authority.REPORT), operation);
+                return hello(new Request(request.set, List.of(host), request.name, Authority.REPORT), false, operation);
             } catch (CommandException e) {
                 if (e.code() != ErrorCode.NOT_WRITABLE_PRIMARY) {
                     throw e;
@@ -230,30 +277,34 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
 
     /** One at a time: two sets with a database of the same name must not both come in. */
     private void add(Joining joining, Authority authority, Operation operation) {
-        Void unused = services.withShardsLocked(operation, () -> {
-            for (ShardRow other : services.catalog().shards()) {
-                if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
-                    throw ILLEGAL_OPERATION.because(
-                            "Shard '%s' already exists with replica set '%s'", joining.id, other.set());
-                }
-                if (other.set().equals(joining.set) && !other.id().equals(joining.id)) {
-                    throw ILLEGAL_OPERATION.because(
-                            "Replica set '%s' was already added as shard '%s'", joining.set, other.id());
-                }
-            }
-            Optional<ShardRow> existing = services.catalog().shards().stream()
-                    .filter(row -> row.id().equals(joining.id))
-                    .findFirst();
-            if (existing.isPresent()) {
-                joined(joining, true, operation);
-                ShardRow next = binding.follow(existing.get(), joining.hosts, joining.primary, authority, operation);
-                joined(joining, false, operation);
-                follow(next);
-            } else if (authority != Authority.REPORT) {
-                addNew(joining, new BsonArray(), operation);
-            }
+        var _ = services.withShardsLocked(operation, () -> {
+            addLocked(joining, authority, operation);
             return null;
         });
+    }
+
+    private void addLocked(Joining joining, Authority authority, Operation operation) {
+        for (ShardRow other : services.catalog().shards()) {
+            if (other.id().equals(joining.id) && !other.set().equals(joining.set)) {
+                throw ILLEGAL_OPERATION.because(
+                        "Shard '%s' already exists with replica set '%s'", joining.id, other.set());
+            }
+            if (other.set().equals(joining.set) && !other.id().equals(joining.id)) {
+                throw ILLEGAL_OPERATION.because(
+                        "Replica set '%s' was already added as shard '%s'", joining.set, other.id());
+            }
+        }
+        Optional<ShardRow> existing = services.catalog().shards().stream()
+                .filter(row -> row.id().equals(joining.id))
+                .findFirst();
+        if (existing.isPresent()) {
+            joined(joining, true, operation);
+            ShardRow next = binding.follow(existing.get(), joining.hosts, joining.primary, authority, operation);
+            joined(joining, false, operation);
+            follow(next);
+        } else if (authority != Authority.REPORT) {
+            addNew(joining, new BsonArray(), operation);
+        }
     }
 
     private void register(Joining joining, BsonArray zones, Operation operation) {
