@@ -71,6 +71,7 @@ public enum NamespaceKind {
                     "receipts",
                     "reshardingOperations",
                     "shards",
+                    "userAdoptions",
                     "version" -> SHARDING;
             case "sampledQueries", "settings", "tags" -> SETTINGS;
             default -> name.startsWith("localResharding") ? SHARDING : ORDINARY;
