@@ -94,7 +94,9 @@ public enum DataFormat {
     /** A resharding donor that runs out of disk space can release its oplog. Earlier releases would continue after the gap. */
     RELEASED_RESHARDING_OPLOG(9),
     /** The coordinator of a resharding can poll a recipient without sending the plan. */
-    RESHARDING_POLLS(9);
+    RESHARDING_POLLS(9),
+    /** New shards store a collection in key order although its first shard does not. Earlier releases would not reshard that one. */
+    MIXED_LAYOUTS(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

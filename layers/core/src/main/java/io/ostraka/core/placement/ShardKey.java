@@ -18,6 +18,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.IntStream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -35,6 +36,7 @@ public final class ShardKey {
     public static final int MAX_FIELDS = 32;
 
     private static final String LAYOUT_FIELDS = "layoutFields";
+    private static final String MIXED_LAYOUT = "mixedLayout";
 
     private final BsonDocument pattern;
     /** Cached, because a router names the key in the reason for each broadcast. */
@@ -47,14 +49,17 @@ public final class ShardKey {
     private final HashVersion hashVersion;
 
     private final int layoutFields;
+    private final boolean mixedLayout;
 
     private ShardKey(
             BsonDocument pattern,
             BsonDocument defaults,
             List<ShardKeyField> fields,
             HashVersion hashVersion,
-            int layoutFields) {
+            int layoutFields,
+            boolean mixedLayout) {
         this.layoutFields = layoutFields;
+        this.mixedLayout = mixedLayout;
         this.hashVersion = hashVersion;
         this.pattern = pattern;
         this.defaults = defaults;
@@ -65,7 +70,7 @@ public final class ShardKey {
 
     /** Parses a pattern. Throws BadValue if it is invalid. */
     public static ShardKey parse(BsonDocument pattern) {
-        return new ShardKey(pattern, new BsonDocument(), ShardKeyField.parseAll(pattern), HashVersion.V1, 0);
+        return new ShardKey(pattern, new BsonDocument(), ShardKeyField.parseAll(pattern), HashVersion.V1, 0, false);
     }
 
     /**
@@ -108,12 +113,17 @@ public final class ShardKey {
     /** Returns this key with the placement of invalid UTF-8 from before data format 6. */
     public ShardKey withoutBytePlacement() {
         return new ShardKey(
-                pattern, defaults, fields, hasHashed() ? hashVersion.forIndex() : HashVersion.V1, layoutFields);
+                pattern,
+                defaults,
+                fields,
+                hasHashed() ? hashVersion.forIndex() : HashVersion.V1,
+                layoutFields,
+                mixedLayout);
     }
 
     public ShardKey withHashVersion(HashVersion version) {
         return hasHashed() || version == HashVersion.V3
-                ? new ShardKey(pattern, defaults, fields, version, layoutFields)
+                ? new ShardKey(pattern, defaults, fields, version, layoutFields, mixedLayout)
                 : this;
     }
 
@@ -131,14 +141,20 @@ public final class ShardKey {
         } else {
             metadata.put(LAYOUT_FIELDS, new BsonInt32(layoutFields));
         }
+        if (mixedLayout) {
+            metadata.put(MIXED_LAYOUT, BsonBoolean.TRUE);
+        } else {
+            metadata.remove(MIXED_LAYOUT);
+        }
         return hashVersion.write(metadata);
     }
 
     /** Reads {@link #writeMetadata}. */
     public ShardKey withMetadata(BsonDocument metadata) {
-        return withHashVersion(HashVersion.read(metadata))
+        ShardKey key = withHashVersion(HashVersion.read(metadata))
                 .withLayoutFields(
                         metadata.getNumber(LAYOUT_FIELDS, new BsonInt32(0)).intValue());
+        return metadata.getBoolean(MIXED_LAYOUT, BsonBoolean.FALSE).getValue() ? key.withMixedLayout() : key;
     }
 
     /** Returns how many leading fields order the collection's records; 0 in insertion order. It is not part of {@link #equals}. */
@@ -146,8 +162,22 @@ public final class ShardKey {
         return layoutFields;
     }
 
+    /** Returns this key with one layout for every shard. */
     public ShardKey withLayoutFields(int count) {
-        return new ShardKey(pattern, defaults, fields, hashVersion, count);
+        return new ShardKey(pattern, defaults, fields, hashVersion, count, false);
+    }
+
+    /** Whether the shard that had the documents before they were sharded may have another layout than {@link #layoutFields}. */
+    public boolean hasMixedLayout() {
+        return mixedLayout;
+    }
+
+    public ShardKey withMixedLayout() {
+        return new ShardKey(pattern, defaults, fields, hashVersion, layoutFields, true);
+    }
+
+    public ShardKey withLayoutOf(ShardKey other) {
+        return new ShardKey(pattern, defaults, fields, hashVersion, other.layoutFields, other.mixedLayout);
     }
 
     /** Returns the key of the first {@code count} fields. */
@@ -182,7 +212,7 @@ public final class ShardKey {
         values.forEach((name, value) -> ShardKeyField.checkDefault(name, value, pattern));
         List<ShardKeyField> defaulted =
                 fields.stream().map(field -> field.withDefault(values)).toList();
-        return new ShardKey(pattern, values, defaulted, hashVersion, layoutFields);
+        return new ShardKey(pattern, values, defaulted, hashVersion, layoutFields, mixedLayout);
     }
 
     /** The pattern as given. Not to be changed. */

@@ -70,6 +70,8 @@ public final class AtomicWrite {
         Function<Snapshot, Optional<CatalogChange.SetOrder>> change = snapshot -> snapshot.find(namespace)
                 .filter(entry ->
                         entry.uuid().equals(uuid) && snapshot.totals(entry).documents() == 0)
+                // The first shard keeps its layout even when it is empty, because past reads still use its records.
+                .filter(entry -> !key.hasMixedLayout() || entry.ownership().isEmpty())
                 .flatMap(entry -> {
                     Optional<RecordOrder> order = RecordOrder.choose(entry, Optional.of(key), units.format());
                     return order.equals(entry.order())

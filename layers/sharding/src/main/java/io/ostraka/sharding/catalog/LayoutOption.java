@@ -12,6 +12,8 @@ import org.jspecify.annotations.NullMarked;
 public enum LayoutOption {
     /** Shard key order where it is possible. */
     DEFAULT,
+    /** Like the default, but existing documents keep their layout only on their present shard. No client can name it. */
+    MIXED,
     SHARD_KEY,
     INSERTION;
 
@@ -30,6 +32,11 @@ public enum LayoutOption {
         };
     }
 
+    /** Returns the option with which {@code shardCollection} runs in a data format. */
+    public LayoutOption forSharding(int format) {
+        return this == DEFAULT && DataFormat.MIXED_LAYOUTS.isAllowedIn(format) ? MIXED : this;
+    }
+
     /** Returns a key with this layout. */
     public ShardKey applyTo(ShardKey key, int format) {
         boolean allowed = DataFormat.ORDERED_RECORDS.isAllowedIn(format);
@@ -40,7 +47,7 @@ public enum LayoutOption {
         return key.withLayoutFields(allowed && this != INSERTION ? key.size() : 0);
     }
 
-    /** Returns the key with insertion order if its collection can have no other. Throws if another was requested. */
+    /** Returns the key with the layout that its collection can have. Throws if another was requested. */
     public ShardKey restrict(ShardKey key, Namespace namespace, boolean timeSeries, boolean hasDocuments) {
         if (this == SHARD_KEY && timeSeries) {
             throw ErrorCode.INVALID_OPTIONS.because("Time series '%s' cannot have the layout 'shardKey'", namespace);
@@ -50,11 +57,18 @@ public enum LayoutOption {
                     "The layout 'shardKey' requires an empty collection, but '%s' has documents. Shard it without the option, then run reshardCollection with it.",
                     namespace);
         }
+        if (this == MIXED && hasDocuments && !timeSeries && key.layoutFields() > 0) {
+            return key.withMixedLayout();
+        }
         return timeSeries || hasDocuments ? key.withLayoutFields(0) : key;
     }
 
-    /** Whether a collection with this key already has the requested layout. */
+    /** Whether a collection with this key already has the requested layout on every shard. */
     public boolean isSatisfiedBy(ShardKey key) {
-        return this == DEFAULT || key.layoutFields() == (this == SHARD_KEY ? key.size() : 0);
+        return switch (this) {
+            case DEFAULT, MIXED -> true;
+            case SHARD_KEY -> key.layoutFields() == key.size() && !key.hasMixedLayout();
+            case INSERTION -> key.layoutFields() == 0;
+        };
     }
 }

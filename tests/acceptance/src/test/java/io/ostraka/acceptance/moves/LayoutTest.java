@@ -93,6 +93,40 @@ class LayoutTest {
     }
 
     @Test
+    void newShardsStoreExistingDocumentsInKeyOrder() {
+        List<Document> documents = shardAndMoveHalf("");
+        assertThat(order("shard0")).isNull();
+        assertThat(order("shard1")).isEqualTo(parse("{k: 1}"));
+        assertThat(things.find()).containsExactlyInAnyOrderElementsOf(documents);
+
+        moveUpperHalf("shard0");
+        assertThat(order("shard0")).isNull();
+        assertThat(things.find()).containsExactlyInAnyOrderElementsOf(documents);
+
+        admin.run(
+                "{reshardCollection: 'layout.c', key: {k: 1}, numInitialChunks: 1, layout: 'shardKey', reversible: true}");
+        admin.run("{shardCollection: 'layout.c', key: {k: 1}, layout: 'shardKey'}");
+        admin.run("{revertReshardCollection: 'layout.c'}");
+        assertThat(admin.refusal("{shardCollection: 'layout.c', key: {k: 1}, layout: 'shardKey'}"))
+                .isEqualTo(23);
+
+        things.createIndex(parse("{k: 1, _id: 1}"));
+        admin.run("{refineCollectionShardKey: 'layout.c', key: {k: 1, _id: 1}}");
+        admin.run("{moveChunk: 'layout.c', find: {k: 7, _id: 1}, to: 'shard2'}");
+        assertThat(order("shard0")).isNull();
+        assertThat(order("shard2")).isEqualTo(parse("{k: 1}"));
+        assertThat(things.find()).containsExactlyInAnyOrderElementsOf(documents);
+    }
+
+    @Test
+    void anExplicitInsertionOrderHoldsOnEveryShard() {
+        List<Document> documents = shardAndMoveHalf(", layout: 'insertion'");
+
+        assertThat(orders()).hasSize(2).containsOnlyNulls();
+        assertThat(things.find()).containsExactlyInAnyOrderElementsOf(documents);
+    }
+
+    @Test
     void anUnshardedCollectionAcceptsArraysAgain() {
         admin.run("{shardCollection: 'layout.c', key: {k: 'hashed'}}");
         insert(20);
@@ -223,6 +257,26 @@ class LayoutTest {
 
         assertThat(orders()).containsExactly(parse("{_id: 1}"));
         assertThat(values("_id")).containsExactly(1, 2, 3);
+    }
+
+    private List<Document> shardAndMoveHalf(String options) {
+        insert(100);
+        List<Document> documents = things.find().into(new ArrayList<>());
+        things.createIndex(parse("{k: 1}"));
+        admin.run("{shardCollection: 'layout.c', key: {k: 1}" + options + "}");
+        moveUpperHalf("shard1");
+        return documents;
+    }
+
+    private void moveUpperHalf(String shard) {
+        admin.run("{moveRange: 'layout.c', min: {k: 5}, max: {k: MaxKey}, toShard: '" + shard
+                + "', waitForDelete: true}");
+    }
+
+    private Document order(String shard) {
+        return statistics()
+                .getEmbedded(List.of("shards", shard), Document.class)
+                .get("recordOrder", Document.class);
     }
 
     private static Document withLongKey(int tags) {

@@ -135,7 +135,7 @@ public final class RefineCommand extends DeclaredCommand<RefineCommand.Request> 
                 "refineCollectionShardKey.start",
                 request.namespace.toString(),
                 new BsonDocument("oldKey", row.key().describe()).append("newKey", refined.describe()));
-        ShardKey key = refined.withLayoutFields(row.key().layoutFields());
+        ShardKey key = refined.withLayoutOf(row.key());
         Supplier<Coordinator> refine = () -> coordinator(request, row, key);
         return RawDocument.of(driver.run(refine.get(), refine, operation));
     }

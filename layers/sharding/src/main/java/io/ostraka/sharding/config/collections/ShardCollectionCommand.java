@@ -310,7 +310,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                 services.store().tick(),
                 services.clock().wallMillis(),
                 request.conversion,
-                request.layout));
+                request.layout.forSharding(services.store().formatVersion())));
         services.catalog()
                 .log(
                         "shardCollection.start",
@@ -431,8 +431,9 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         request.namespace,
                         row.uuid(),
                         new CollectionRow.Form(
-                                request.layout.restrict(
-                                        key, request.namespace, row.isTimeSeries(), !empty.orElse(false)),
+                                request.layout
+                                        .forSharding(services.store().formatVersion())
+                                        .restrict(key, request.namespace, row.isTimeSeries(), !empty.orElse(false)),
                                 request.has(ShardingOption.UNIQUE),
                                 false,
                                 converted,
