@@ -91,7 +91,10 @@ public final class SetShardKeyCommand extends DeclaredCommand<SetShardKeyCommand
     }
 
     private void add(Request request, CollectionRow row, Operation operation) {
-        ShardKey wanted = row.key().withDefaults(request.defaults);
+        // The resharding gives every shard the same layout.
+        ShardKey wanted = row.key()
+                .withDefaults(request.defaults)
+                .withLayoutFields(row.key().layoutFields());
         if (request.key.isPresent() && !request.key.get().equals(wanted)) {
             throw ALREADY_INITIALIZED.because(
                     "Collection '%s' is already sharded with key %s", request.namespace, row.key());
