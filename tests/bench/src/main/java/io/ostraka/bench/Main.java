@@ -45,6 +45,7 @@ public final class Main {
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
+                   ostraka bench size DIR spread [NAME=VALUE ...]     spread and reshard a collection that was loaded unsharded
                    ostraka bench size DIR tenants [NAME=VALUE ...]    uncached reads by shard key, after a load
                    ostraka bench undo CASE [NAME=VALUE ...]   ostraka undo: tenant, whole, or the cost of history
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards

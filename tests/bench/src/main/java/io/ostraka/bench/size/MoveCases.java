@@ -175,7 +175,7 @@ final class MoveCases {
 
     /** Counts as moved what the given shards have gained or lost. */
     private Move measure(String name, List<String> shards, DoubleSupplier move) throws IOException {
-        long ownedBefore = events.bytesOn(shards);
+        long ownedBefore = ShardedEvents.bytesOn(cluster, shards);
         ShardedCluster.Usage before;
         double moved;
         boolean clean;
@@ -186,7 +186,7 @@ final class MoveCases {
             before = cluster.usage();
             double seconds = move.getAsDouble();
             SteadyClients.Latencies latencies = clients.takeLatencies();
-            moved = Math.abs(events.bytesOn(shards) - ownedBefore);
+            moved = Math.abs(ShardedEvents.bytesOn(cluster, shards) - ownedBefore);
             SizeBench.print(
                     "  %s: %.0f MB in %.1f s, %.1f MB/s; %s",
                     name, moved / 1e6, seconds, moved / 1e6 / seconds, latencies);

@@ -5,6 +5,7 @@ import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.UpdateOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.core.file.Directories;
+import java.io.File;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -141,6 +142,21 @@ final class ShardedCluster implements AutoCloseable {
         }
         return new Usage(
                 read, written, Stream.of(members).mapToLong(Server::cpuMillis).sum());
+    }
+
+    /** Returns the size of each member's files. */
+    long[] diskBytes() {
+        return Stream.of(members)
+                .mapToLong(member -> sizeOf(member.directory.toFile()))
+                .toArray();
+    }
+
+    /** A file that is deleted meanwhile counts as empty. */
+    private static long sizeOf(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(ShardedCluster::sizeOf).sum();
     }
 
     List<Long> peakResidentMegabytes() throws IOException {

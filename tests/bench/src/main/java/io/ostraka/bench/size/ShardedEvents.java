@@ -201,7 +201,7 @@ final class ShardedEvents {
     }
 
     /** Returns the bytes that these shards own. */
-    long bytesOn(List<String> shards) {
+    static long bytesOn(ShardedCluster cluster, List<String> shards) {
         Document distribution = cluster.router
                 .client
                 .getDatabase("admin")

@@ -21,7 +21,7 @@ public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
     private static final List<String> CASES =
             List.of("uncached", "files", "collections", "apply", "expiry", "failover", "large", "logs");
-    private static final List<String> MOVE_CASES = List.of("add", "grow", "tenants");
+    private static final List<String> MOVE_CASES = List.of("add", "grow", "tenants", "spread");
 
     private SizeBench() {}
 
@@ -47,6 +47,7 @@ public final class SizeBench {
                 case "uncached" -> UncachedCase.run(Path.of(arguments.getFirst()));
                 case "add" -> MoveCases.addShard(settings);
                 case "grow" -> MoveCases.growAndShrink(settings);
+                case "spread" -> SpreadCase.run(settings);
                 case "tenants" -> TenantCase.run(settings);
                 case "large" -> LargeDocumentCase.run(settings.mongodb());
                 case "logs" -> LogCase.run(settings.mongodb());
