@@ -12,6 +12,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.command.statistics.CollectionStats;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
@@ -31,6 +32,7 @@ import io.ostraka.sharding.reshard.OplogSpace;
 import io.ostraka.sharding.reshard.ReshardDonor;
 import io.ostraka.sharding.reshard.ReshardRecipient;
 import io.ostraka.sharding.reshard.Resharder;
+import io.ostraka.sharding.reshard.SortSpace;
 import io.ostraka.sharding.shard.AddressReporter;
 import io.ostraka.sharding.shard.CollectionPreparation;
 import io.ostraka.sharding.shard.ConfigLink;
@@ -181,6 +183,8 @@ public final class ShardServer implements AutoCloseable {
                         member.atomicWrite(),
                         member.collections(),
                         member.settings().ids(),
+                        new SortSpace(member.spill()),
+                        collection -> CollectionStats.fileBytes(member.engine(), collection),
                         this::identity),
                 new KeySample(
                         member.snapshots(),

@@ -96,7 +96,9 @@ public enum DataFormat {
     /** The coordinator of a resharding can poll a recipient without sending the plan. */
     RESHARDING_POLLS(9),
     /** New shards store a collection in key order although its first shard does not. Earlier releases would not reshard that one. */
-    MIXED_LAYOUTS(9);
+    MIXED_LAYOUTS(9),
+    /** A resharding recipient can write its documents in key order. An earlier primary would clone those again. */
+    SORTED_CLONES(9);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -42,6 +42,8 @@ public enum HeapShare {
     INDEX_BUILD_SORT(Kind.OPERATION, 128),
     /** Takes the place of {@link #INDEX_BUILD_SORT} in a small heap. */
     SMALL_INDEX_BUILD_SORT(Kind.OPERATION, 32),
+    /** The documents that all reshardings of a recipient sort in memory. */
+    RESHARDING_SORT(Kind.OPERATION, 16),
     SEARCH_GRAPH_MERGE(Kind.OPERATION, 10),
 
     STARTED_REQUESTS(Kind.CONCURRENCY, 1),

@@ -24,12 +24,14 @@ import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.IntFunction;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -70,6 +72,9 @@ public final class ReshardWriter {
         }
     }
 
+    /** Clients' writes wait while a table is applied, and its index entries take most of that time. */
+    private static final int TABLE_ENTRIES = 14_000;
+
     private final WriteUnits units;
     private final CollectionWriter collections;
     private final TablePacker tables;
@@ -88,7 +93,18 @@ public final class ReshardWriter {
      * does not look for equal {@code _id}s: the caller scans the index once when cloning has finished.
      */
     public Written insertCloned(List<RawDocument> documents, RawDocument progress, Operation operation) {
-        return write(batch -> batch.insertCloned(documents), progress, true, operation);
+        return write(batch -> batch.insertCloned(documents), _ -> progress, true, operation);
+    }
+
+    /**
+     * Inserts the leading documents of a sorted list as one table, and returns their number. They can be of any donor, so no other
+     * writer of the target may be in use yet.
+     *
+     * @param progress creates the progress document from that number
+     */
+    public int insertSorted(List<SortedDocument> documents, IntFunction<RawDocument> progress, Operation operation) {
+        return write(batch -> batch.insertSorted(documents), progress, true, operation)
+                .inserted();
     }
 
     /** Applies the donor's changes in order, in several proposals if their index entries are large. The last stores the progress document. */
@@ -105,12 +121,13 @@ public final class ReshardWriter {
         Iterator<CopiedChange> rest = changes.iterator();
         Written written = new Written(0, 0, 0, List.of());
         do {
-            written = written.plus(write(batch -> batch.takeUntilFull(rest), progress, mustStore, operation));
+            written = written.plus(write(batch -> batch.takeUntilFull(rest), _ -> progress, mustStore, operation));
         } while (rest.hasNext());
         return written;
     }
 
-    private Written write(Consumer<Batch> evaluation, RawDocument progress, boolean mustStore, Operation operation) {
+    private Written write(
+            Consumer<Batch> evaluation, IntFunction<RawDocument> progress, boolean mustStore, Operation operation) {
         stream.progress.filter(name -> units.catalog().find(name).isEmpty()).ifPresent(name -> {
             var _ = collections.createImplicitly(name, operation);
         });
@@ -124,7 +141,7 @@ public final class ReshardWriter {
                 evaluation.accept(batch);
             }
             boolean stores = !batch.partial && (mustStore || !unit.changes().isEmpty());
-            stream.progress.filter(_ -> stores).ifPresent(name -> batch.store(name, progress));
+            stream.progress.filter(_ -> stores).ifPresent(name -> batch.store(name, progress.apply(batch.inserted)));
             unit.commit(operation);
             // Streams commit concurrently. Of two that insert one _id, the later one sees both documents here.
             batch.shared.addAll(sharedAmong(batch.insertedIds));
@@ -229,6 +246,27 @@ public final class ReshardWriter {
             if (sorted) {
                 tables.pack(target, changes);
             }
+        }
+
+        void insertSorted(List<SortedDocument> documents) {
+            long[] slots = new long[stream.donors];
+            Arrays.fill(slots, view.highestNumber(target) / stream.donors);
+            long entries = 0;
+            long documentBytes = 0;
+            for (SortedDocument each : documents) {
+                if (entries >= TABLE_ENTRIES || changes.bytes() - documentBytes >= WriteLimits.PROPOSAL_KEY_BYTES) {
+                    break;
+                }
+                RawDocument document = each.document();
+                unsorted.inspect(target, document);
+                long number = ++slots[each.donor()] * stream.donors + each.donor();
+                List<DocumentKeys> keys = units.indexer().keys(target, document);
+                changes.insertCopy(target, target.recordId(document, number), document, keys);
+                entries += keys.stream().mapToInt(index -> index.keys().size()).sum();
+                documentBytes += document.size();
+                inserted++;
+            }
+            tables.pack(target, changes);
         }
 
         private void put(RawDocument document) {

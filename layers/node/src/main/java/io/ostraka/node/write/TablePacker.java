@@ -43,7 +43,8 @@ public final class TablePacker {
     /**
      * Packs the records if that is allowed and worthwhile. Their oplog entries, if any, then omit the documents.
      *
-     * @param changes not yet encoded, and so far only inserts into the collection, with evenly spaced ascending record numbers
+     * @param changes not yet encoded, and so far only inserts into the collection, with distinct record numbers. A number
+     *     that their spacing leaves out must stay unused.
      */
     public void pack(CollectionEntry collection, ChangeList changes) {
         List<Change.PutRecord> puts = changes.soFar().stream()
@@ -53,14 +54,11 @@ public final class TablePacker {
         if (!packs(puts.stream().mapToLong(put -> put.document().size()).sum())) {
             return;
         }
-        long first = puts.getFirst().id().number();
-        long stride = puts.size() == 1 ? 1 : puts.get(1).id().number() - first;
-        RecordNumbers numbers = new RecordNumbers(first, puts.getLast().id().number(), stride);
+        RecordNumbers numbers = RecordNumbers.covering(
+                puts.stream().mapToLong(put -> put.id().number()).toArray());
         SortedMap<RecordId, RawDocument> records = new TreeMap<>();
         for (Change.PutRecord put : puts) {
-            Check.that(
-                    put.collection() == collection.ident() && put.id().number() == first + stride * records.size(),
-                    "a table holds evenly spaced record numbers of one collection");
+            Check.that(put.collection() == collection.ident(), "a table holds records of one collection");
             records.put(put.id(), put.document());
         }
         files.buildTable(collection.ident(), numbers, records)

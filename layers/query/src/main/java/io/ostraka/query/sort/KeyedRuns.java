@@ -80,6 +80,18 @@ public final class KeyedRuns implements AutoCloseable {
         }
     }
 
+    /** Merges runs until a merge of all has at most so many inputs and {@link #mergeBytes()}, or only two. Equal keys lose their order. */
+    public void reduceTo(int maxRuns, long maxBytes) {
+        while (runs.size() > 2 && (runs.size() > maxRuns || mergeBytes() > maxBytes)) {
+            int count = Math.min(maxRuns, runs.size() > maxRuns ? runs.size() - maxRuns + 1 : runs.size() - 1);
+            while (count > 2 && mergeBytes(runs.subList(0, count)) > maxBytes) {
+                count--;
+            }
+            replace(runs.subList(0, count), 0);
+            Collections.rotate(runs, -1);
+        }
+    }
+
     private void replace(List<Run> inputs, int level) {
         Run merged = write(merge(inputs, Collections.emptyIterator()), level);
         memory.ifPresent(OperatorMemory::close);

@@ -69,10 +69,8 @@ final class RunningDdlOperations {
 
     private BsonDocument describeResharding(BsonDocument stored) {
         ReshardPlan plan = ReshardPlan.of(stored.getDocument("plan"));
-        BsonDocument entry = plan.shown("ReshardingCoordinatorService", clock.wallMillis())
-                .append(
-                        "coordinatorState",
-                        new BsonString(ReshardCollection.of(stored).publicState()));
+        String state = ReshardCollection.of(stored).publicState();
+        int applying = 0;
         List<Long> seconds = new ArrayList<>();
         for (ShardId recipient : plan.recipients()) {
             try {
@@ -82,6 +80,7 @@ final class RunningDdlOperations {
                         Deadline.in(clock, PROGRESS_TIMEOUT_MILLIS));
                 seconds.add(progress.getInt64("remainingOperationTimeEstimatedSecs", new BsonInt64(-1))
                         .getValue());
+                applying += new BsonString("applying").equals(progress.get("recipientState")) ? 1 : 0;
             } catch (CommandException e) {
                 seconds.add(-1L);
             }
@@ -89,7 +88,12 @@ final class RunningDdlOperations {
         // Both are unknown if any recipient has no estimate.
         long lowest = seconds.contains(-1L) ? -1 : Collections.min(seconds);
         long highest = seconds.contains(-1L) ? -1 : Collections.max(seconds);
-        return entry.append("allShardsLowestRemainingOperationTimeEstimatedSecs", new BsonInt64(lowest))
+        // The coordinator does not store the end of the clone.
+        boolean cloned =
+                state.equals("cloning") && applying == plan.recipients().size();
+        return plan.shown("ReshardingCoordinatorService", clock.wallMillis())
+                .append("coordinatorState", new BsonString(cloned ? "applying" : state))
+                .append("allShardsLowestRemainingOperationTimeEstimatedSecs", new BsonInt64(lowest))
                 .append("allShardsHighestRemainingOperationTimeEstimatedSecs", new BsonInt64(highest));
     }
 }

@@ -210,7 +210,7 @@ public final class ReshardCollection implements Coordinator {
             case NEW, BEGIN, CAPTURE -> "initializing";
             case DONATE -> plan.isRevert() ? "retaining" : "preparing-to-donate";
             case RETAIN, CANCEL -> "retaining";
-            case CLONE -> plan.isRevert() ? "applying" : "cloning";
+            case CLONE -> plan.isRevert() || correction.isPresent() ? "applying" : "cloning";
             case VERIFY, UNBLOCK -> "applying";
             case BLOCK, DRAIN, DECIDE -> "blocking-writes";
             case COMMIT, RELEASE, FORGET -> "committing";

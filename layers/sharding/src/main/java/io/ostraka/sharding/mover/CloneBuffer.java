@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** Collects a donor's batches until they fill a table file. Not thread-safe. */
 @NullMarked
-final class CloneBuffer {
+public final class CloneBuffer {
     /** Four of the donor's usual batches reach this. */
     private static final int FULL_BYTES = 7 << 19;
 
@@ -93,6 +93,11 @@ final class CloneBuffer {
 
     /** Adapts the size to the duration of a commit. */
     void committed(long committedBytes, long nanos) {
-        targetBytes = Math.min(FULL_BYTES, committedBytes * TARGET_COMMIT_NANOS / Math.max(1, nanos));
+        targetBytes = tableBytesAfter(committedBytes, nanos);
+    }
+
+    /** Returns the size of the next table, given the size of the last one and the duration of its commit. */
+    public static long tableBytesAfter(long committedBytes, long nanos) {
+        return Math.min(FULL_BYTES, committedBytes * TARGET_COMMIT_NANOS / Math.max(1, nanos));
     }
 }

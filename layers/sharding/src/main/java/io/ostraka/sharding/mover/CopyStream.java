@@ -119,7 +119,7 @@ public abstract class CopyStream {
                 if (withSessions && !sessionsCopied) {
                     copySessions();
                 } else if (!position().cloned()) {
-                    cloneDocuments();
+                    cloneDocuments(fetching);
                 } else {
                     catchUp(withSessions);
                 }
@@ -176,8 +176,13 @@ public abstract class CopyStream {
         }
     }
 
+    /** Clones until {@link #position} says so or the stream is stopped. */
+    protected void cloneDocuments(Operation operation) {
+        fetchDocuments();
+    }
+
     /** Fetches a batch while the previous one is written, unless either shard is yielding to clients. */
-    private void cloneDocuments() {
+    protected final void fetchDocuments() {
         CopyPosition position = position();
         CompletableFuture<CloneBatch> prefetched = null;
         try {

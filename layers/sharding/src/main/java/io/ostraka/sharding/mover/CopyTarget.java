@@ -13,7 +13,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record CopyTarget(Snapshots snapshots, SessionWriter sessions, MigrationWriter documents, WriteUnits units) {
     /** Keeps a clone from outrunning the search indexes of its collection, which must answer as soon as it commits. */
-    void awaitSearchIndexes(Namespace namespace, Operation job) {
+    public void awaitSearchIndexes(Namespace namespace, Operation job) {
         snapshots
                 .catalog()
                 .find(namespace)

@@ -19,7 +19,11 @@ public final class ReshardingReplies {
     private ReshardingReplies() {}
 
     /** A donor, the size of its part of the collection, and the options and indexes of the copy. */
-    public record DonateReply(Donor donor, long documents, long bytes, BsonDocument options, BsonArray indexes) {
+    public record DonateReply(Donor donor, long documents, BsonDocument options, BsonArray indexes) {
+        public long bytes() {
+            return donor.bytes();
+        }
+
         /** Returns the reply of a shard that owns no chunk. */
         public static BsonDocument none() {
             return new BsonDocument("donor", BsonBoolean.FALSE);
@@ -40,7 +44,6 @@ public final class ReshardingReplies {
             return new DonateReply(
                     Donor.parse(reply),
                     reply.getInt64("documents").getValue(),
-                    reply.getInt64("bytes").getValue(),
                     reply.getDocument("options"),
                     reply.getArray("indexes"));
         }
@@ -49,7 +52,6 @@ public final class ReshardingReplies {
             return donor.toBson()
                     .append("donor", BsonBoolean.TRUE)
                     .append("documents", new BsonInt64(documents))
-                    .append("bytes", new BsonInt64(bytes))
                     .append("options", options)
                     .append("indexes", indexes);
         }

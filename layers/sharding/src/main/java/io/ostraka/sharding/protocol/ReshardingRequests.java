@@ -320,19 +320,30 @@ public final class ReshardingRequests {
         }
     }
 
-    /** A donor, the time after which recipients apply its oplog and, for a revert, the ranges that it owns. */
-    public record Donor(ShardId shard, long t0, Optional<Ownership> ownership) {
+    /**
+     * A donor.
+     *
+     * @param t0 the time after which recipients apply its oplog
+     * @param ownership the ranges that it owns, for a revert
+     * @param bytes the size of its documents
+     * @param sorted whether it stores them in the order of the new key
+     */
+    public record Donor(ShardId shard, long t0, Optional<Ownership> ownership, long bytes, boolean sorted) {
         public static Donor parse(BsonValue value) {
             BsonDocument document = value.asDocument();
             return new Donor(
                     new ShardId(document.getString("shard").getValue()),
                     document.getInt64("t0").getValue(),
-                    Optional.ofNullable(document.getDocument("ownership", null)).map(Ownership::of));
+                    Optional.ofNullable(document.getDocument("ownership", null)).map(Ownership::of),
+                    document.getInt64("bytes", new BsonInt64(0)).getValue(),
+                    document.getBoolean("sorted", BsonBoolean.FALSE).getValue());
         }
 
         BsonDocument toBson() {
-            BsonDocument document =
-                    new BsonDocument("shard", new BsonString(shard.name())).append("t0", new BsonInt64(t0));
+            BsonDocument document = new BsonDocument("shard", new BsonString(shard.name()))
+                    .append("t0", new BsonInt64(t0))
+                    .append("bytes", new BsonInt64(bytes))
+                    .append("sorted", BsonBoolean.valueOf(sorted));
             ownership.ifPresent(owned -> document.append("ownership", owned.toBson()));
             return document;
         }

@@ -50,14 +50,17 @@ public final class TrialRequests {
         }
     }
 
-    /** The recipient's rate, or 0 if it received nothing. */
-    public record TrialReply(long bytesPerSecond) {
+    /** The recipient's rates of copying and of verifying, or 0 if it has measured none. */
+    public record TrialReply(long bytesPerSecond, long verifiedBytesPerSecond) {
         public static TrialReply parse(BsonDocument reply) {
-            return new TrialReply(reply.getInt64("bytesPerSecond").getValue());
+            return new TrialReply(
+                    reply.getInt64("bytesPerSecond").getValue(),
+                    reply.getInt64("verifiedBytesPerSecond", new BsonInt64(0)).getValue());
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument("bytesPerSecond", new BsonInt64(bytesPerSecond));
+            return new BsonDocument("bytesPerSecond", new BsonInt64(bytesPerSecond))
+                    .append("verifiedBytesPerSecond", new BsonInt64(verifiedBytesPerSecond));
         }
     }
 

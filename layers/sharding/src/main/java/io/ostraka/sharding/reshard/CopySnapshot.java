@@ -9,6 +9,7 @@ import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.util.List;
+import java.util.UUID;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -31,11 +32,19 @@ final class CopySnapshot implements AutoCloseable {
 
     /** Takes ownership of the snapshot. */
     CopySnapshot(Snapshot snapshot, ReshardPlan plan) {
+        this(snapshot, plan, Stream.of(plan.uuid(), plan.newUuid()));
+    }
+
+    /** Covers only the copy, and takes ownership of the snapshot. */
+    static CopySnapshot ofCopy(Snapshot snapshot, ReshardPlan plan) {
+        return new CopySnapshot(snapshot, plan, Stream.of(plan.newUuid()));
+    }
+
+    private CopySnapshot(Snapshot snapshot, ReshardPlan plan, Stream<UUID> uuids) {
         this.snapshot = snapshot;
         this.plan = plan;
-        collections = Stream.of(plan.uuid(), plan.newUuid())
-                .flatMap(uuid -> snapshot.catalog().find(uuid).stream())
-                .toList();
+        collections =
+                uuids.flatMap(uuid -> snapshot.catalog().find(uuid).stream()).toList();
     }
 
     /** Returns "original minus copy" by the running checksums. */

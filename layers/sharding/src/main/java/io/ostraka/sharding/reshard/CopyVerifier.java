@@ -48,6 +48,7 @@ final class CopyVerifier implements AutoCloseable {
     private final Snapshots snapshots;
     private final RangeDeleter deleter;
     private final ReshardPlan plan;
+    private final StepMeter scanned;
     private final ReentrantLock lock = new ReentrantLock();
     private @Nullable CopySnapshot scanning;
     private @Nullable CopySnapshot pinned;
@@ -60,6 +61,11 @@ final class CopyVerifier implements AutoCloseable {
         this.snapshots = snapshots;
         this.deleter = deleter;
         this.plan = plan;
+        scanned = new StepMeter(jobs.clock());
+    }
+
+    StepMeter scanned() {
+        return scanned;
     }
 
     VerifyReply verify(Operation operation) {
@@ -90,6 +96,7 @@ final class CopyVerifier implements AutoCloseable {
     private void scan(Operation operation) {
         if (scanning == null) {
             scanning = new CopySnapshot(snapshots.open(), plan);
+            scanned.start();
             correction = scanning.recordedDifference().negated();
         }
         CopySnapshot snapshot = scanning;
@@ -97,6 +104,7 @@ final class CopyVerifier implements AutoCloseable {
         try {
             advance(snapshot, Deadline.in(jobs.clock(), REQUEST_MILLIS), operation, (document, ofCopy) -> {
                 DocumentSum sum = DocumentSum.of(document);
+                scanned.add(1, document.size());
                 correction = ofCopy ? correction.minus(sum) : correction.plus(sum);
             });
             done = snapshot.isScanned();

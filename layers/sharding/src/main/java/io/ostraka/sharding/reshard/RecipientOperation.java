@@ -14,7 +14,6 @@ import io.ostraka.core.time.Signal;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Snapshot;
-import io.ostraka.sharding.mover.CopyEstimate;
 import io.ostraka.sharding.mover.CopyJobs;
 import io.ostraka.sharding.mover.CopyTarget;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardReceiveRequest;
@@ -32,7 +31,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.ToLongFunction;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -56,7 +54,7 @@ final class RecipientOperation implements ReshardStream.Owner {
     private final ReentrantLock suspectsLock = new ReentrantLock();
 
     private final Set<BsonValue> suspects = new LinkedHashSet<>();
-    private final long began;
+    private final RecipientProgress progress;
     private long suspectBytes;
     private boolean suspectsIncomplete;
     private volatile boolean scanned;
@@ -69,15 +67,31 @@ final class RecipientOperation implements ReshardStream.Owner {
             ShardClients peers,
             ReshardReceiveRequest request,
             ShardId self,
+            SortedClone sorted,
+            ToLongFunction<CollectionEntry> fileBytes,
             BooleanSupplier switching) {
         this.switching = switching;
         this.jobs = jobs;
         this.target = target;
         this.request = request;
-        began = jobs.clock().nanos();
         scanner = jobs.term().task("reshard " + request.plan().id() + " duplicates");
         for (int donor = 0; donor < request.donors().size(); donor++) {
-            streams.add(new ReshardStream(jobs, target, peers, request, donor, self, this));
+            streams.add(new ReshardStream(jobs, target, peers, request, donor, self, sorted, this));
+        }
+        try (Snapshot snapshot = target.snapshots().open()) {
+            Namespace copy = request.plan().hidden();
+            progress = new RecipientProgress(
+                    request,
+                    streams,
+                    sorted,
+                    snapshot.catalog()
+                            .find(copy)
+                            .map(found -> snapshot.totals(found).bytes())
+                            .orElse(0L),
+                    () -> target.snapshots().catalog().find(copy).stream()
+                            .mapToLong(fileBytes)
+                            .sum(),
+                    jobs.clock());
         }
     }
 
@@ -85,30 +99,12 @@ final class RecipientOperation implements ReshardStream.Owner {
         return request;
     }
 
-    private long sum(ToLongFunction<CopyCounts> count) {
-        return streams.stream().map(ReshardStream::counts).mapToLong(count).sum();
-    }
-
-    /** Returns the fields for {@code $currentOp}. They omit what an earlier primary copied. */
-    BsonDocument progress() {
-        boolean cloned = streams.stream().allMatch(ReshardStream::isCloned);
-        long bytes = sum(CopyCounts::bytes);
-        long remaining = CopyEstimate.secondsLeft(
-                bytes,
-                cloned ? 0 : Math.max(0, request.bytes() - bytes),
-                (jobs.clock().nanos() - began) / 1e9);
-        BsonDocument progress = new BsonDocument("recipientState", new BsonString(cloned ? "applying" : "cloning"))
-                .append("remainingOperationTimeEstimatedSecs", new BsonInt64(remaining))
-                .append("approxDocumentsToCopy", new BsonInt64(request.documents()))
-                .append("documentsCopied", new BsonInt64(sum(CopyCounts::documents)))
-                .append("approxBytesToCopy", new BsonInt64(request.bytes()))
-                .append("bytesCopied", new BsonInt64(bytes))
-                .append("insertsApplied", new BsonInt64(sum(CopyCounts::inserts)))
-                .append("updatesApplied", new BsonInt64(sum(CopyCounts::updates)))
-                .append("deletesApplied", new BsonInt64(sum(CopyCounts::deletes)))
-                .append("caughtUp", BsonBoolean.valueOf(isRunning() && isCaughtUp()));
-        Optional.ofNullable(failure).ifPresent(error -> progress.append("errmsg", new BsonString(error.getMessage())));
-        return progress;
+    /** Returns the fields for {@code $currentOp}, given this shard's verification if it has begun. */
+    BsonDocument progress(Optional<StepMeter> verified) {
+        boolean caughtUp = isRunning() && isCaughtUp();
+        BsonDocument fields = progress.toBson(verified, caughtUp).append("caughtUp", BsonBoolean.valueOf(caughtUp));
+        Optional.ofNullable(failure).ifPresent(error -> fields.append("errmsg", new BsonString(error.getMessage())));
+        return fields;
     }
 
     /** Starts the streams from their stored positions. */

@@ -15,6 +15,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.layout.RecordSpan;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.query.index.AccessMethod;
@@ -194,9 +195,13 @@ public final class ReshardDonor {
                                         && !owned.owned().isEmpty())
                                 .isPresent())
                 .map(collection -> new DonateReply(
-                        new Donor(self, start, collection.ownership().filter(_ -> plan.isRevert())),
+                        new Donor(
+                                self,
+                                start,
+                                collection.ownership().filter(_ -> plan.isRevert()),
+                                snapshot.totals(collection).ownedBytes(),
+                                RecordSpan.isSortedBy(collection, plan.key())),
                         snapshot.totals(collection).owned(),
-                        snapshot.totals(collection).ownedBytes(),
                         collection.options(),
                         plan.isRevert() ? new BsonArray() : indexesOfCopy(plan, convertsIndexes, collection)));
     }

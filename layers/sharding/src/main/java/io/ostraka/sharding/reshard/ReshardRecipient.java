@@ -34,7 +34,9 @@ import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.function.Function;
 import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
 import org.bson.BsonDocument;
 
 /** A shard's role as a resharding recipient. */
@@ -50,8 +52,11 @@ public final class ReshardRecipient implements AutoCloseable {
     private final AtomicWrite atomicWrite;
     private final CollectionWriter collections;
     private final Ids ids;
+    private final SortSpace sortSpace;
+    private final ToLongFunction<CollectionEntry> fileBytes;
     private final Supplier<Optional<ShardIdentity>> identity;
     private final Map<UUID, RecipientOperation> copies = new ConcurrentHashMap<>();
+    private final Map<UUID, SortedClone> clones = new ConcurrentHashMap<>();
     /** The operations that are about to block writes, and so need the session records. */
     private final Set<UUID> switching = ConcurrentHashMap.newKeySet();
     /** Serializes the start and the cleanup of operations. */
@@ -64,6 +69,8 @@ public final class ReshardRecipient implements AutoCloseable {
             AtomicWrite atomicWrite,
             CollectionWriter collections,
             Ids ids,
+            SortSpace sortSpace,
+            ToLongFunction<CollectionEntry> fileBytes,
             Supplier<Optional<ShardIdentity>> identity) {
         this.jobs = jobs;
         this.peers = peers;
@@ -71,6 +78,8 @@ public final class ReshardRecipient implements AutoCloseable {
         this.atomicWrite = atomicWrite;
         this.collections = collections;
         this.ids = ids;
+        this.sortSpace = sortSpace;
+        this.fileBytes = fileBytes;
         this.identity = identity;
     }
 
@@ -118,20 +127,21 @@ public final class ReshardRecipient implements AutoCloseable {
     }
 
     /** Returns an operation's progress; empty if it is not running here. */
-    BsonDocument progress(UUID plan) {
+    BsonDocument progress(UUID plan, Optional<StepMeter> verified) {
         return Optional.ofNullable(copies.get(plan))
-                .map(RecipientOperation::progress)
+                .map(copy -> copy.progress(verified))
                 .orElseGet(BsonDocument::new);
     }
 
     /** For {@code $currentOp}. */
-    List<BsonDocument> shown() {
+    List<BsonDocument> shown(Function<UUID, Optional<StepMeter>> verified) {
         return copies.values().stream()
                 .map(copy -> {
                     BsonDocument row = copy.request()
                             .plan()
                             .shown("ReshardingRecipientService", jobs.clock().wallMillis());
-                    row.putAll(copy.progress());
+                    row.putAll(
+                            copy.progress(verified.apply(copy.request().plan().id())));
                     return row;
                 })
                 .toList();
@@ -156,8 +166,25 @@ public final class ReshardRecipient implements AutoCloseable {
             if (!plan.isRevert()) {
                 createCopy(request, operation);
             }
+            SortedClone sorted = clones.computeIfAbsent(
+                    plan.id(),
+                    id -> new SortedClone(
+                            jobs,
+                            target,
+                            plan.hidden(),
+                            Optional.of(ReshardRecipientDocument.boundaryCollection(id)),
+                            request.donors().size(),
+                            SortedClone.isUseful(target, request, plan.hidden()) && !hasStreamPositions(request),
+                            sortSpace));
             RecipientOperation copy = new RecipientOperation(
-                    jobs, target, peers.shards(), request, self(), () -> switching.contains(plan.id()));
+                    jobs,
+                    target,
+                    peers.shards(),
+                    request,
+                    self(),
+                    sorted,
+                    fileBytes,
+                    () -> switching.contains(plan.id()));
             copy.start();
             copies.put(plan.id(), copy);
             return copy;
@@ -166,9 +193,16 @@ public final class ReshardRecipient implements AutoCloseable {
         }
     }
 
+    private boolean hasStreamPositions(ReshardReceiveRequest request) {
+        return request.donors().stream()
+                .map(donor -> ReshardRecipientDocument.progressCollection(
+                        request.plan().id(), donor.shard()))
+                .anyMatch(name -> target.snapshots().catalog().find(name).isPresent());
+    }
+
     /** Measures the cloning rate for a dry run. */
     TrialReply trial(ReshardReceiveRequest request, Operation operation) {
-        return new TrialClone(jobs, collections, target.documents(), peers.shards(), request, self(), ids.uuid())
+        return new TrialClone(jobs, collections, target, sortSpace, peers.shards(), request, self(), ids.uuid())
                 .run(operation);
     }
 
@@ -210,9 +244,12 @@ public final class ReshardRecipient implements AutoCloseable {
         try {
             RecipientOperation copy = copies.remove(plan.id());
             expectNoSwitch(plan.id());
+            Optional<SortedClone> sorted = Optional.ofNullable(clones.remove(plan.id()));
+            sorted.ifPresent(SortedClone::cancel);
             if (copy != null) {
                 copy.stop();
             }
+            sorted.ifPresent(SortedClone::close);
             boolean isHere = target.snapshots()
                     .catalog()
                     .find(plan.hidden())
@@ -238,7 +275,9 @@ public final class ReshardRecipient implements AutoCloseable {
 
     @Override
     public void close() {
+        clones.values().forEach(SortedClone::cancel);
         copies.values().forEach(RecipientOperation::stop);
+        clones.values().forEach(SortedClone::close);
     }
 
     static CollectionWriter.Definition definition(ReshardReceiveRequest request) {

@@ -26,6 +26,7 @@ import io.ostraka.sharding.state.ReshardRecipientDocument;
 import io.ostraka.sharding.state.StoredRows;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalDouble;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -61,6 +62,8 @@ final class ReshardStream extends CopyStream {
     private final ShardId self;
     private final Owner owner;
     private final ReshardWriter writer;
+    private final SortedClone sorted;
+    private final int donorIndex;
     private final CopyCounts counts = new CopyCounts();
     private final CatchUpPace pace = new CatchUpPace();
     private volatile CopyPosition position;
@@ -69,6 +72,14 @@ final class ReshardStream extends CopyStream {
     private volatile boolean followsSessions;
 
     private final long acknowledgeMillis;
+    /** When the clone ended, or last advanced. */
+    private volatile long clonedNanos;
+
+    private final long firstUpTo;
+
+    /** Whether the fetched batches go to {@link #sorted}. {@link #position} is then ahead of the stored one. */
+    private boolean collecting;
+
     private boolean requestedSessions;
     private long requestedSeconds;
     private long acknowledged;
@@ -81,6 +92,7 @@ final class ReshardStream extends CopyStream {
             ReshardReceiveRequest request,
             int donorIndex,
             ShardId self,
+            SortedClone sorted,
             Owner owner) {
         super(
                 jobs,
@@ -93,6 +105,8 @@ final class ReshardStream extends CopyStream {
         this.peers = peers;
         this.self = self;
         this.owner = owner;
+        this.sorted = sorted;
+        this.donorIndex = donorIndex;
         plan = request.plan();
         donor = request.donors().get(donorIndex);
         Namespace progress = ReshardRecipientDocument.progressCollection(plan.id(), donor.shard());
@@ -110,6 +124,8 @@ final class ReshardStream extends CopyStream {
             Optional<CopyPosition> resumed =
                     StoredRows.all(snapshot, progress).stream().findFirst().map(CopyPosition::in);
             position = resumed.orElse(new CopyPosition(Optional.empty(), plan.isRevert(), donor.t0(), 0));
+            firstUpTo = position.upTo();
+            clonedNanos = jobs.clock().nanos();
             // While another stream keeps failing, this one may be restarted more often than it would report.
             nextAcknowledgment = resumed.isPresent()
                     ? new Deadline(jobs.clock(), jobs.clock().nanos())
@@ -127,6 +143,22 @@ final class ReshardStream extends CopyStream {
 
     boolean isCloned() {
         return position.cloned();
+    }
+
+    long clonedNanos() {
+        return clonedNanos;
+    }
+
+    /** Extrapolates the time until the stream reaches the end of the donor's oplog. Returns nothing unless it is gaining on it. */
+    OptionalDouble catchUpSeconds() {
+        if (caughtUp) {
+            return OptionalDouble.of(0);
+        }
+        long applied = CatchUpPace.seconds(position.upTo());
+        double elapsed = (double) (jobs.clock().nanos() - clonedNanos) / 1e9;
+        double gained = (double) (applied - CatchUpPace.seconds(firstUpTo)) - elapsed;
+        long lag = Math.max(0, CatchUpPace.seconds(target.snapshots().time()) - applied);
+        return gained > 0 ? OptionalDouble.of((double) lag * elapsed / gained) : OptionalDouble.empty();
     }
 
     /** Whether every write of the donor up to a time has been applied, with its session record. */
@@ -196,9 +228,51 @@ final class ReshardStream extends CopyStream {
     }
 
     @Override
+    protected void cloneDocuments(Operation operation) {
+        if (sorted.isSorting()) {
+            collecting = true;
+            SortedClone.Collected collected = sorted.collected(donorIndex);
+            position = cloningAfter(collected.after());
+            if (!collected.complete()) {
+                sorted.fetched().start();
+                fetchDocuments();
+            }
+            sorted.write(Deadline.never(jobs.clock()), operation);
+        }
+        if (collecting) {
+            collecting = false;
+            position = cloningAfter(Optional.empty());
+        }
+        if (sorted.isComplete()) {
+            CopyPosition next = new CopyPosition(Optional.empty(), true, position.upTo(), position.skip());
+            var _ = writer.insertCloned(List.of(), stored(next), writing());
+            advanceClone(next);
+        } else {
+            fetchDocuments();
+        }
+    }
+
+    private CopyPosition cloningAfter(Optional<BsonBinary> after) {
+        return new CopyPosition(after, false, position.upTo(), position.skip());
+    }
+
+    @Override
     protected void applyCloned(CloneBatch batch, CopyPosition next, boolean mayDefer) {
+        if (collecting) {
+            sorted.add(donorIndex, batch.documents(), new SortedClone.Collected(next.after(), next.cloned()));
+            position = cloningAfter(next.after());
+            return;
+        }
         awaitSearchIndexes(plan.hidden());
-        counts.cloned(writer.insertCloned(batch.documents(), stored(next), writing()), batch.bytes());
+        List<RawDocument> documents = sorted.unwritten(donorIndex, batch.documents());
+        counts.cloned(
+                writer.insertCloned(documents, stored(next), writing()),
+                documents.stream().mapToInt(RawDocument::size).sum());
+        advanceClone(next);
+    }
+
+    private void advanceClone(CopyPosition next) {
+        clonedNanos = jobs.clock().nanos();
         position = next;
     }
 

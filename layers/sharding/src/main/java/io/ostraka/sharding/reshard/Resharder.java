@@ -159,7 +159,7 @@ public final class Resharder implements AutoCloseable {
                 step(
                         ReshardProgressRequest.NAME,
                         ReshardProgressRequest::parse,
-                        (request, _) -> recipient.progress(request.plan())),
+                        (request, _) -> recipient.progress(request.plan(), verified(request.plan()))),
                 step(ReshardSampleRequest.NAME, ReshardSampleRequest::parse, (request, _) -> sample.keys(request)),
                 step(
                         ReshardEstimateRequest.NAME,
@@ -203,7 +203,7 @@ public final class Resharder implements AutoCloseable {
     /** Reshardings under way, for {@code $currentOp}. */
     public List<BsonDocument> shown() {
         List<BsonDocument> rows = new ArrayList<>(donor.shown());
-        rows.addAll(recipient.shown());
+        rows.addAll(recipient.shown(this::verified));
         return rows;
     }
 
@@ -245,6 +245,10 @@ public final class Resharder implements AutoCloseable {
             }
             return new CopyVerifier(jobs, snapshots, deleter, plan);
         });
+    }
+
+    private Optional<StepMeter> verified(UUID plan) {
+        return Optional.ofNullable(verifiers.get(plan)).map(CopyVerifier::scanned);
     }
 
     private void closeVerifier(ReshardPlan plan) {

@@ -35,7 +35,12 @@ public record ReshardRecipientDocument(ReshardPlan plan) implements StateDocumen
 
     /** Returns the collection whose only document is the {@link CopyPosition} of the stream from one donor. */
     public static Namespace progressCollection(UUID resharding, ShardId donor) {
-        return new Namespace("config", progressPrefix(resharding) + donor.name());
+        return new Namespace("config", progressPrefix(resharding) + "." + donor.name());
+    }
+
+    /** Returns the collection whose only document is the {@link CloneBoundary}. */
+    public static Namespace boundaryCollection(UUID resharding) {
+        return new Namespace("config", progressPrefix(resharding));
     }
 
     public static boolean isProgressCollection(Namespace namespace, UUID resharding) {
@@ -43,6 +48,6 @@ public record ReshardRecipientDocument(ReshardPlan plan) implements StateDocumen
     }
 
     private static String progressPrefix(UUID resharding) {
-        return "localReshardingProgress." + resharding + ".";
+        return "localReshardingProgress." + resharding;
     }
 }

@@ -155,7 +155,11 @@ class StructureTest {
                 only("io.ostraka.console..", "io.ostraka.console..", "io.ostraka.server.cli.."),
                 only("org.bouncycastle..", "io.ostraka.wire.tls.."),
                 only("org.xerial.snappy..", "io.ostraka.wire.."),
-                only("com.github.luben..", "io.ostraka.wire..", "io.ostraka.storage.column.."),
+                only(
+                        "com.github.luben..",
+                        "io.ostraka.wire..",
+                        "io.ostraka.storage.column..",
+                        "io.ostraka.storage.directory.."),
                 only("ch.qos.logback..", "io.ostraka.server.log.."),
                 only(
                         "picocli..",

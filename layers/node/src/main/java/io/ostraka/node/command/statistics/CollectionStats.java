@@ -94,7 +94,19 @@ public final class CollectionStats {
                 .put("scaleFactor", scale);
     }
 
+    /** Estimates the disk space of a collection's documents and indexes. */
+    public static long fileBytes(Engine engine, ReadableCollection collection) {
+        return storageBytes(engine, collection)
+                + collection.indexes().stream()
+                        .mapToLong(index -> indexBytes(engine, index))
+                        .sum();
+    }
+
     long storageBytes(ReadableCollection collection) {
+        return storageBytes(engine, collection);
+    }
+
+    private static long storageBytes(Engine engine, ReadableCollection collection) {
         RecordStore store = new RecordStore(collection.ident());
         long locators =
                 collection.order().isEmpty() ? 0 : engine.estimatedBytes(Family.INDEX, store.start(), store.end());
@@ -102,6 +114,10 @@ public final class CollectionStats {
     }
 
     long indexBytes(IndexEntry index) {
+        return indexBytes(engine, index);
+    }
+
+    private static long indexBytes(Engine engine, IndexEntry index) {
         IndexStore store = new IndexStore(index.ident());
         return index.isImplicit() ? 0 : engine.estimatedBytes(Family.INDEX, store.start(), store.end());
     }

@@ -64,8 +64,7 @@ final class ReshardDryRun {
                                 donors.isEmpty() ? List.of() : plan.recipients(),
                                 shard -> new TrialRequest(ReshardReceiveRequest.of(plan, donors, shard)).toBson(),
                                 deadline)
-                        .forEach((shard, reply) ->
-                                estimate.measured(shard, TrialReply.parse(reply).bytesPerSecond()));
+                        .forEach((shard, reply) -> estimate.measured(shard, TrialReply.parse(reply)));
             } catch (CommandException e) {
                 operation.checkAlive();
                 estimate.warn("The times use default rates, because the trial copy failed: " + e.getMessage());

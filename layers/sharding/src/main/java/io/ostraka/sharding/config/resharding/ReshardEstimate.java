@@ -8,6 +8,7 @@ import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
+import io.ostraka.sharding.protocol.TrialRequests.TrialReply;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.HashMap;
@@ -31,7 +32,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class ReshardEstimate {
     /** The speed of one shard. Unless the client has {@code given} it, a trial copy scales the defaults. */
-    record Rates(long bytesPerSecond, long indexEntriesPerSecond, boolean given) {
+    record Rates(long bytesPerSecond, long indexEntriesPerSecond, long verifiedBytesPerSecond, boolean given) {
         double secondsFor(double bytes, double indexEntries) {
             return bytes / (double) bytesPerSecond + indexEntries / (double) indexEntriesPerSecond;
         }
@@ -40,6 +41,7 @@ final class ReshardEstimate {
             return new Rates(
                     (long) Math.ceil((double) bytesPerSecond * factor),
                     (long) Math.ceil((double) indexEntriesPerSecond * factor),
+                    verifiedBytesPerSecond,
                     given);
         }
 
@@ -54,9 +56,10 @@ final class ReshardEstimate {
             Rates rates = new Rates(
                     given.wholeNumber("bytesPerSecond", 30_000_000),
                     given.wholeNumber("indexEntriesPerSecond", 50_000),
+                    given.wholeNumber("verifiedBytesPerSecond", 100_000_000),
                     custom);
             given.refuseUnknown();
-            if (rates.bytesPerSecond <= 0 || rates.indexEntriesPerSecond <= 0) {
+            if (rates.bytesPerSecond <= 0 || rates.indexEntriesPerSecond <= 0 || rates.verifiedBytesPerSecond <= 0) {
                 throw ErrorCode.BAD_VALUE.because("The rates in dryRun must be positive");
             }
             return Optional.of(rates);
@@ -73,6 +76,7 @@ final class ReshardEstimate {
         long oplogBytesPerSecond;
         long oplogBytes;
         long measuredBytesPerSecond;
+        long verifiedBytesPerSecond;
         double documents;
         double dataBytes;
         double indexBytes;
@@ -141,8 +145,10 @@ final class ReshardEstimate {
         }
     }
 
-    void measured(ShardId shard, long bytesPerSecond) {
-        shards.computeIfAbsent(shard, _ -> new Load()).measuredBytesPerSecond = bytesPerSecond;
+    void measured(ShardId shard, TrialReply trial) {
+        Load load = shards.computeIfAbsent(shard, _ -> new Load());
+        load.measuredBytesPerSecond = trial.bytesPerSecond();
+        load.verifiedBytesPerSecond = trial.verifiedBytesPerSecond();
     }
 
     void warn(String message) {
@@ -156,6 +162,12 @@ final class ReshardEstimate {
                         // A measured rate already includes the donors' work.
                         : rates.secondsFor(
                                 Math.max(load.dataBytes, measured ? 0 : (double) load.sentBytes), load.indexEntries));
+    }
+
+    /** A shard reads its parts of both collections. One that has measured no rate is assumed to have {@code usualRate}. */
+    private static long verificationSeconds(Load load, double usualRate) {
+        return (long) Math.ceil(((double) load.sentBytes + load.dataBytes)
+                / (load.verifiedBytesPerSecond > 0 ? (double) load.verifiedBytesPerSecond : usualRate));
     }
 
     BsonDocument toBson(Rates assumed) {
@@ -175,13 +187,22 @@ final class ReshardEstimate {
                 .mapToLong(load -> seconds(load, rates, speedup.isPresent()))
                 .max()
                 .orElse(0);
+        double verificationRate = shards.values().stream()
+                .mapToLong(load -> load.verifiedBytesPerSecond)
+                .filter(rate -> rate > 0)
+                .average()
+                .orElse((double) assumed.verifiedBytesPerSecond());
+        long verification = shards.values().stream()
+                .mapToLong(load -> verificationSeconds(load, verificationRate))
+                .max()
+                .orElse(0);
         for (Map.Entry<ShardId, Load> shard : shards.entrySet()) {
             Load load = shard.getValue();
             // A donor keeps its oplog until the slowest recipient has cloned.
             long oplog =
                     Math.max(0, Math.round((double) load.oplogBytesPerSecond * (double) longest) - load.oplogBytes);
             long required = Math.round(load.dataBytes + load.indexBytes + (double) oplog);
-            long seconds = seconds(load, rates, speedup.isPresent());
+            long seconds = seconds(load, rates, speedup.isPresent()) + verificationSeconds(load, verificationRate);
             list.add(new BsonDocument("shard", new BsonString(shard.getKey().name()))
                     .append("chunks", new BsonInt32(load.chunks))
                     .append("documents", new BsonInt64(Math.round(load.documents)))
@@ -198,7 +219,8 @@ final class ReshardEstimate {
             }
         }
         return new BsonDocument("dryRun", BsonBoolean.TRUE)
-                .append("estimatedSeconds", new BsonInt64(longest))
+                .append("estimatedSeconds", new BsonInt64(longest + verification))
+                .append("verificationSeconds", new BsonInt64(verification))
                 .append("shards", list)
                 .append("warnings", warnings)
                 .append(
@@ -208,6 +230,7 @@ final class ReshardEstimate {
                 .append(
                         "assumedRates",
                         new BsonDocument("bytesPerSecond", new BsonInt64(rates.bytesPerSecond()))
-                                .append("indexEntriesPerSecond", new BsonInt64(rates.indexEntriesPerSecond())));
+                                .append("indexEntriesPerSecond", new BsonInt64(rates.indexEntriesPerSecond()))
+                                .append("verifiedBytesPerSecond", new BsonInt64(Math.round(verificationRate))));
     }
 }

@@ -38,7 +38,7 @@ class ReshardEstimateTest {
             return new ReshardEstimateReply(1L << 40, RECIPIENTS * 100_000L, RECIPIENTS * 10_000_000L, samples, 0, 0);
         });
 
-        assertThat(estimate.toBson(new ReshardEstimate.Rates(1_000, 1_000, true))
+        assertThat(estimate.toBson(new ReshardEstimate.Rates(1_000, 1_000, 1_000, true))
                         .getArray("shards"))
                 .extracting(shard -> shard.asDocument().getInt64("documents").getValue())
                 .hasSize(RECIPIENTS)
