@@ -11,9 +11,9 @@ final class RemainingTime {
     /** A step, with its usual time per byte relative to the others. That applies until the step has shown its own speed. */
     enum Step {
         FETCH(1),
-        WRITE_SORTED(2),
-        FETCH_AND_WRITE(4),
-        VERIFY(0.5);
+        WRITE_SORTED(1.5),
+        FETCH_AND_WRITE(3),
+        VERIFY(0.25);
 
         private final double cost;
 

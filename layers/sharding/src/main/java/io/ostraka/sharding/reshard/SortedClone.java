@@ -177,7 +177,7 @@ final class SortedClone implements AutoCloseable {
         lock.lock();
         try {
             useSorter(() -> documents.forEach(
-                    each -> sorter.add(new Row(each.key(), each.document().toByteArray()))));
+                    each -> sorter.add(each.key(), each.document().toByteArray())));
             collectedBytes += sizeOf(documents);
             fetched.add(
                     batch.size(), batch.stream().mapToLong(RawDocument::size).sum());
