@@ -8,6 +8,7 @@ import io.ostraka.core.placement.KeyRanges;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.DocumentSum;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.member.TestMember;
@@ -16,6 +17,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -74,6 +76,27 @@ class ReshardWriterTest {
         cloneFrom(1, document(3, 3), document(4, 4));
         cloneFrom(2, document(6, 6), document(5, 5));
         assertThat(test.member().engine().files().ingestedTables()).isEqualTo(2);
+    }
+
+    @Test
+    void oneTableHoldsSeveralDonorsAndEachChangesOnlyItsOwn() {
+        CollectionEntry copy = test.member().snapshots().catalog().get(TestMember.USERS);
+        List<SortedDocument> sorted = List.of(
+                SortedDocument.of(copy, document(1, 5), 2),
+                SortedDocument.of(copy, document(2, 5), 2),
+                SortedDocument.of(copy, document(1, 6), 0));
+
+        assertThat(writer(0).insertSorted(sorted, _ -> RawDocument.EMPTY, test.operation()))
+                .isEqualTo(3);
+        List<CopiedChange> deletion =
+                List.of(new CopiedChange.Delete(document(1, 0).find("_id")));
+
+        assertThat(test.member().engine().files().ingestedTables()).isEqualTo(1);
+        assertThat(Stream.of(1, 2, 0)
+                        .map(donor -> writer(donor)
+                                .apply(deletion, RawDocument.EMPTY, test.operation())
+                                .deleted()))
+                .containsExactly(0, 1, 1);
     }
 
     @Test

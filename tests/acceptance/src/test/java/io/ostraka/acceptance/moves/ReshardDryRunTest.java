@@ -34,6 +34,10 @@ class ReshardDryRunTest {
                 .satisfies(reply -> assertThat(((Document) reply).getList("shards", Document.class))
                         .allMatch(shard -> shard.getLong("measuredBytesPerSecond") > 0));
         assertThat(estimate).containsEntry("rateSource", "given");
+        Document slowScan = admin.run(format(reshard, "{bytesPerSecond: 1000, verifiedBytesPerSecond: 100}"));
+        assertThat(slowScan.getLong("verificationSeconds")).isGreaterThan(1000);
+        assertThat(slowScan.getLong("estimatedSeconds") - slowScan.getLong("verificationSeconds"))
+                .isEqualTo(estimate.getLong("estimatedSeconds") - estimate.getLong("verificationSeconds"));
         assertThat(estimate.getList("warnings", String.class)).isEmpty();
         assertThat(admin.run("{reshardCollection: 'dry_run.c', key: {typo: 1}, dryRun: true}")
                         .getList("warnings", String.class))
