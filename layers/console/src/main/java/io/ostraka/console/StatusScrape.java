@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -67,6 +68,9 @@ final class StatusScrape {
                         "version",
                         status.getDocument("ostraka").getString("version").getValue()),
                 1);
+        status.getDocument("directShardAccess", new BsonDocument())
+                .getArray("clients", new BsonArray())
+                .forEach(client -> addDirectClient(client.asDocument(), labels));
         for (String kind : List.of("reads", "writes", "commands")) {
             addLatencies(status.getDocument("opLatencies").getDocument(kind), labels.add("kind", kind));
         }
@@ -74,6 +78,18 @@ final class StatusScrape {
                 process.isRouter() ? new BsonDocument() : process.inspect(new Document("replSetGetStatus", 1));
         if (!replication.isEmpty()) {
             addReplication(replication, labels);
+        }
+    }
+
+    private void addDirectClient(BsonDocument client, Labels process) {
+        Labels labels = process.add("address", client.getString("address").getValue())
+                .add("app_name", client.getString("appName").getValue());
+        for (String kind : List.of("reads", "writes", "rejected")) {
+            add(
+                    "direct_shard_requests_total",
+                    "Requests that bypassed the routers, by `address`, `app_name` and `kind`: reads, writes, and those of them that were rejected",
+                    labels.add("kind", kind),
+                    client.getNumber(kind).doubleValue());
         }
     }
 

@@ -25,6 +25,7 @@ import io.ostraka.sharding.mover.MigrationRecipient;
 import io.ostraka.sharding.mover.MoveLimits;
 import io.ostraka.sharding.mover.Mover;
 import io.ostraka.sharding.placement.LocalPlacements;
+import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.sharding.remote.ReplicaSetProbe;
 import io.ostraka.sharding.reshard.KeySample;
@@ -37,6 +38,7 @@ import io.ostraka.sharding.shard.AddressReporter;
 import io.ostraka.sharding.shard.CollectionPreparation;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.DataSizesCommand;
+import io.ostraka.sharding.shard.DirectAccessCopier;
 import io.ostraka.sharding.shard.HasRunCommand;
 import io.ostraka.sharding.shard.HistoryWindowCopier;
 import io.ostraka.sharding.shard.PlacementCommands;
@@ -106,6 +108,7 @@ public final class ShardServer implements AutoCloseable {
     private final WriteBlockCleaner blocks;
     private final TransactionService transactions;
     private final TaskScope term;
+    private final DirectAccessCopier directAccess;
 
     private volatile boolean primary;
 
@@ -120,6 +123,7 @@ public final class ShardServer implements AutoCloseable {
         guard = parts.guard();
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
+        directAccess = new DirectAccessCopier(config, member.rules(), this::identity, !guard.isOfShard());
         LocalPlacements placements = new LocalPlacements(
                 member.snapshots(),
                 member.atomicWrite(),
@@ -293,15 +297,19 @@ public final class ShardServer implements AutoCloseable {
         mover.start();
         term.task("write-block-cleaner").every(WriteBlockCleaner.INTERVAL, blocks::check);
         transactions.start();
-        // A config server that is also a shard stores the original of the parameter.
-        ConfigLink.ClusterCheckListener copier =
-                guard.isOfShard() ? new HistoryWindowCopier(config, member.rules()) : (_, _, _) -> {};
+        // A config server that is also a shard stores the originals of the parameters.
+        ConfigLink.ClusterCheckListener copier = guard.isOfShard() ? this::copyParameters : (_, _, _) -> {};
         term.task("cluster-check")
                 .interruptible()
                 .start(Trigger.NOW, operation -> config.checkCluster(copier, operation));
         term.task("address-reporter")
                 .interruptible()
                 .start(Trigger.NOW, new AddressReporter(config, this::identity, member.set()));
+    }
+
+    private void copyParameters(CheckClusterRequest request, BsonDocument reply, Operation operation) {
+        new HistoryWindowCopier(config, member.rules()).replied(request, reply, operation);
+        directAccess.replied(request, reply, operation);
     }
 
     /**
@@ -365,6 +373,7 @@ public final class ShardServer implements AutoCloseable {
         all.addAll(new ShardStateCommands(member.snapshots(), member.set(), deleter, this::identity).all());
         all.addAll(new VersionCommands(member.snapshots(), config, guard, this::identity).all());
         all.replaceAll(command -> PrimaryOnly.of(command, member.set()));
+        all.add(directAccess.command(() -> primary));
         transactions.commands().forEach(command -> all.add(StateGate.of(command, member.set())));
         return all;
     }

@@ -1,5 +1,8 @@
 package io.ostraka.server.process;
 
+import io.ostraka.command.admin.ClusterParameters;
+import io.ostraka.command.cursor.CursorRegistry;
+import io.ostraka.command.dispatch.ClientGate;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
@@ -16,6 +19,7 @@ import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
 import io.ostraka.sharding.config.shards.RestoreCheck;
 import io.ostraka.sharding.shard.DdlFence;
+import io.ostraka.sharding.shard.DirectAccessGate;
 import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.storage.StorageFailure;
 import java.util.ArrayList;
@@ -49,7 +53,13 @@ final class ClusterRole {
 
     private Optional<BindingCheck> binding = Optional.empty();
 
+    private ClientGate gate = ClientGate.OPEN;
+
     private ClusterRole() {}
+
+    ClientGate gate() {
+        return gate;
+    }
 
     /** Empty unless this member was started as a shard. */
     Optional<BindingCheck> binding() {
@@ -66,7 +76,10 @@ final class ClusterRole {
     }
 
     /** @param config what a config server is made of over a store, for one */
-    static ClusterRole of(Optional<Function<CatalogStore, ConfigServer.Parts>> config, ShardServer.Parts shard) {
+    static ClusterRole of(
+            Optional<Function<CatalogStore, ConfigServer.Parts>> config,
+            CursorRegistry cursors,
+            ShardServer.Parts shard) {
         ClusterRole role = new ClusterRole();
         config.ifPresent(parts -> role.lead(shard.member(), shard.clock(), parts));
         if (config.isEmpty()) {
@@ -74,6 +87,11 @@ final class ClusterRole {
                     Optional.of(new BindingCheck(shard, () -> role.shard.get().identity()));
         }
         role.serve(shard);
+        DirectAccessGate direct =
+                new DirectAccessGate(shard.guard(), shard.member().rules(), cursors, shard.clock());
+        shard.guard().checkDirectWritesWith(direct);
+        role.sections.put(ClusterParameters.DIRECT_SHARD_ACCESS, direct::status);
+        role.gate = direct;
         if (config.isEmpty()) {
             shard.member().set().checkRecoveryWith(operation -> role.shard.get().checkOwnership(operation));
         }

@@ -11,6 +11,7 @@ import io.ostraka.command.admin.Topology;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
+import io.ostraka.command.dispatch.ClientGate;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.DefaultConcerns;
 import io.ostraka.command.dispatch.Dispatcher;
@@ -219,6 +220,7 @@ final class Foundation implements AutoCloseable {
             ClusterTimeSource time,
             DefaultConcerns concerns,
             QueryRules rules,
+            ClientGate gate,
             QueryAnalyzer analyzer) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
@@ -232,6 +234,7 @@ final class Foundation implements AutoCloseable {
         dispatcher = new Dispatcher(
                 table, control, time, settings.clock(), operations, slow, Admission.standard(), sessions, concerns);
         dispatcher.obey(rules);
+        dispatcher.gateClientsWith(gate);
         dispatcher.runScriptsWith(settings.scripts(_ -> member.formatVersion()));
         dispatcher.detectStepDownWith(member::stepDownCheck);
         dispatcher.reportLatencyTo(member.background()::recordLatency);

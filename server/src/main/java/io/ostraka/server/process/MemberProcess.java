@@ -181,7 +181,14 @@ public final class MemberProcess implements AutoCloseable {
             ClusterFence fence =
                     new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
             foundation.serve(
-                    table(analyzer, fence), fence, member, member.clock(), member.concerns(), member.rules(), analyzer);
+                    table(analyzer, fence),
+                    fence,
+                    member,
+                    member.clock(),
+                    member.concerns(),
+                    member.rules(),
+                    cluster.gate(),
+                    analyzer);
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             startTasks(process);
         } catch (RuntimeException e) {
@@ -291,6 +298,7 @@ public final class MemberProcess implements AutoCloseable {
                                 clusterServices(process, member.set().connectionString()))));
         return ClusterRole.of(
                 config,
+                foundation.cursors(),
                 new ShardServer.Parts(
                         member,
                         guard,

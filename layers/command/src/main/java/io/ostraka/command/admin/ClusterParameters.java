@@ -32,6 +32,8 @@ import org.bson.BsonValue;
 public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlocked) {
     public static final String SNAPSHOT_HISTORY = "snapshotHistory";
 
+    public static final String DIRECT_SHARD_ACCESS = "directShardAccess";
+    private static final String REJECT = "reject";
     static final String DEFAULT_MAX_TIME = "defaultMaxTimeMS";
 
     private static final String READS = "readOperations";
@@ -43,6 +45,8 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
             new BsonDocument("preAndPostImages", new BsonDocument("expireAfterSeconds", new BsonString("off"))),
             DEFAULT_MAX_TIME,
             new BsonDocument(READS, new BsonInt64(0)),
+            DIRECT_SHARD_ACCESS,
+            directShardAccess(false),
             SNAPSHOT_HISTORY,
             new BsonDocument(WINDOW, new BsonString("default"))));
 
@@ -74,6 +78,9 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
                         "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from 0 to %d or \"default\".",
                         name, value, WINDOW, Integer.MAX_VALUE);
             }
+            return parameter;
+        }
+        if (name.equals(DIRECT_SHARD_ACCESS) && value.equals(directShardAccess(true))) {
             return parameter;
         }
         boolean good = name.equals(DEFAULT_MAX_TIME)
@@ -109,6 +116,16 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     /** Returns the value of {@link #SNAPSHOT_HISTORY}. */
     public BsonDocument snapshotHistory() {
         return set.getOrDefault(SNAPSHOT_HISTORY, known(SNAPSHOT_HISTORY));
+    }
+
+    /** Returns a value of {@link #DIRECT_SHARD_ACCESS}. */
+    public static BsonDocument directShardAccess(boolean reject) {
+        return new BsonDocument(REJECT, BsonBoolean.valueOf(reject));
+    }
+
+    public boolean rejectsDirectAccess() {
+        BsonDocument value = set.get(DIRECT_SHARD_ACCESS);
+        return value != null && BsonBoolean.TRUE.equals(value.get(REJECT));
     }
 
     /** Returns the length of the snapshot history, if an operator has set it. */

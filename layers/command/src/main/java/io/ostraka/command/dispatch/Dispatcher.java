@@ -81,6 +81,7 @@ public final class Dispatcher {
     private final DefaultConcerns concerns;
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
+    private volatile ClientGate gate = ClientGate.OPEN;
     private volatile Scripts scripts = Scripts.DISABLED;
     private volatile Supplier<Runnable> stepDownChecks = () -> () -> {};
     private volatile CommandObserver observer = CommandObserver.NONE;
@@ -130,6 +131,10 @@ public final class Dispatcher {
     /** Sets the query settings and write blocking that apply to clients. */
     public void obey(QueryRules queries) {
         rules = queries;
+    }
+
+    public void gateClientsWith(ClientGate clients) {
+        gate = clients;
     }
 
     public void runScriptsWith(Scripts enabled) {
@@ -516,7 +521,12 @@ public final class Dispatcher {
             RawDocument answer = admission.run(command.needs().kind(), waiter, () -> {
                 waiter.checkAlive();
                 WriteBlock.check(rules, command, operation);
-                return Cancellation.checkedBy(waiter::checkAlive, () -> execute(command, request, operation, waiter));
+                Supplier<RawDocument> execution = () -> execute(command, request, operation, waiter);
+                return Cancellation.checkedBy(
+                        waiter::checkAlive,
+                        operation.client().ofCluster()
+                                ? execution
+                                : () -> gate.run(command.name(), fields, waiter, execution));
             });
             reply = Optional.of(answer);
             counters.work().succeeded(operation, answer);

@@ -68,6 +68,9 @@ public final class DiagnosticSpecs {
             CommandSpec.of("clusterOperations", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> CLUSTER_RESOURCES =
             CommandSpec.of("clusterResources", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> LIST_DIRECT_SHARD_CLIENTS =
+            CommandSpec.of("listDirectShardClients", admin("inprog", CONTROL));
+
     public static final CommandSpec<Fields> KEY_HEAT_MAP =
             CommandSpec.of("keyHeatMap", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =

@@ -81,6 +81,8 @@ public enum DataFormat {
     ADOPTED_USERS(9),
     /** The snapshot history lasts an hour or as the cluster sets it, and range deletions can wait for it. */
     LONG_HISTORY(9),
+    /** Shards can reject direct clients, as the cluster parameter {@code directShardAccess} says. */
+    DIRECT_SHARD_ACCESS(9),
     /** A shard key can lead through a field of a DBRef. Earlier releases cannot load such a key. */
     REFERENCE_SHARD_KEYS(9),
     /** A router polls all its change streams on a member at once, and asks the config servers which shards each needs. */

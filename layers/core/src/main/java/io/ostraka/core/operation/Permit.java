@@ -25,6 +25,11 @@ public interface Permit {
         }
 
         @Override
+        public boolean mayAccessShardDirectly(boolean writes) {
+            return true;
+        }
+
+        @Override
         public boolean hidesRows() {
             return false;
         }
@@ -43,6 +48,9 @@ public interface Permit {
 
     /** Whether the user has the {@code bypassWriteBlockingMode} action. */
     boolean mayBypassWriteBlock();
+
+    /** Whether the user has the {@code issueDirectShardOperations} action or, for a read, may take backups. */
+    boolean mayAccessShardDirectly(boolean writes);
 
     /** Whether {@link #visible} can remove rows or fields. */
     boolean hidesRows();

@@ -71,6 +71,7 @@ import io.ostraka.node.command.write.UpdateExecutor;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.StoredConcerns;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.watch.ListWritesCommand;
 import java.util.ArrayList;
@@ -172,7 +173,11 @@ public final class NodeCommands {
                         .withParser(ConcernDefaults::parse)
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member.set()));
-        all.addAll(new ClusterSettingsCommands(member.rules(), member::formatVersion, member::upgradeFormat)
+        all.addAll(new ClusterSettingsCommands(
+                        member.rules(),
+                        !member.settings().guard().equals(PlacementGuard.OPEN),
+                        member::formatVersion,
+                        member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }

@@ -49,7 +49,8 @@ public final class StoredRules implements QueryRules {
         return now() - last.atNanos < FRESH_NANOS ? last.rules : read();
     }
 
-    private synchronized ClusterRules read() {
+    /** Returns what this member has applied, without the delay of {@link #all}. */
+    public synchronized ClusterRules read() {
         ClusterRules stored =
                 setting(new BsonString(ClusterRules.ID)).map(ClusterRules::of).orElse(ClusterRules.NONE);
         known = new Known(stored, now());

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
+import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.admin.ConnPoolStatsCommand;
 import io.ostraka.command.admin.DropConnectionsCommand;
@@ -26,6 +27,7 @@ import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.monitor.DirectShardAccess;
 import io.ostraka.router.routing.DatabasePlacement;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.wire.client.ClusterClient;
@@ -88,7 +90,7 @@ final class RouterCommands {
                 AdminSpecs.GET_DEFAULT_RW_CONCERN.handle(this::showConcerns),
                 AdminSpecs.SET_DEFAULT_RW_CONCERN.handle(this::setConcerns),
                 AdminSpecs.SET_QUERY_SETTINGS.handle(this::changeSettings),
-                AdminSpecs.SET_CLUSTER_PARAMETER.handle(this::changeSettings),
+                AdminSpecs.SET_CLUSTER_PARAMETER.handle(this::setParameter),
                 AdminSpecs.GET_CLUSTER_PARAMETER.handle(
                         (fields, operation) -> settings.confirm(operation).shown(fields.own())),
                 AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
@@ -121,6 +123,15 @@ final class RouterCommands {
         RawDocument reply = services.config().run("admin", Forward.of(operation).build(), true, operation);
         ClusterRules unused = settings.read(operation);
         return Forward.reply(reply).toBson();
+    }
+
+    private BsonDocument setParameter(Fields fields, Operation operation) {
+        BsonDocument reply = changeSettings(fields, operation);
+        if (fields.own() instanceof BsonDocument parameter
+                && parameter.containsKey(ClusterParameters.DIRECT_SHARD_ACCESS)) {
+            reply.append("unconfirmed", DirectShardAccess.synchronize(services, client, operation));
+        }
+        return reply;
     }
 
     private BsonDocument blockWrites(Fields fields, Operation operation) {

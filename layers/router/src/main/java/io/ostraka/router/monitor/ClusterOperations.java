@@ -38,6 +38,7 @@ final class ClusterOperations {
             "clusterTraffic",
             "broadcastQueries",
             "keyHeatMap",
+            "listDirectShardClients",
             ResourceHistory.COMMAND,
             KeySamplesRequest.NAME);
 

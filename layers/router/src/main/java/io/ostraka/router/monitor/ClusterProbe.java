@@ -52,12 +52,16 @@ final class ClusterProbe {
     }
 
     Optional<BsonDocument> call(String host, String database, Document command) {
+        return call(host, database, command, MEMBER_TIMEOUT_MILLIS);
+    }
+
+    Optional<BsonDocument> call(String host, String database, Document command, long timeoutMillis) {
         if (failures.containsKey(host)) {
             return Optional.empty();
         }
         try {
             return Optional.of(
-                    client.run(host, database, RawDocument.of(command.toBsonDocument()), limited(MEMBER_TIMEOUT_MILLIS))
+                    client.run(host, database, RawDocument.of(command.toBsonDocument()), limited(timeoutMillis))
                             .toBson());
         } catch (CommandException error) {
             operation.checkAlive();

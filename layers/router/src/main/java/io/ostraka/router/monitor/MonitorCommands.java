@@ -95,6 +95,9 @@ public final class MonitorCommands {
                         DiagnosticSpecs.CLUSTER_RESOURCES.withParser(fields -> seconds("clusterResources", fields)),
                         (seconds, probe) -> ClusterResources.build(probe, host, seconds)),
                 command(
+                        DiagnosticSpecs.LIST_DIRECT_SHARD_CLIENTS.withParser(Fields::own),
+                        (_, probe) -> new DirectShardAccess(probe).listClients()),
+                command(
                         DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
                         (request, probe) ->
                                 new ChunkMap(probe, probe.table(request.namespace())).build(request.sizes())),

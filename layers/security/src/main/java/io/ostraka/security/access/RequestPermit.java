@@ -34,6 +34,12 @@ public final class RequestPermit implements Permit {
         return held.allows("bypassWriteBlockingMode", Resource.CLUSTER);
     }
 
+    @Override
+    public boolean mayAccessShardDirectly(boolean writes) {
+        return held.allows("issueDirectShardOperations", Resource.CLUSTER)
+                || (!writes && held.allows("readBackupFile", Resource.CLUSTER));
+    }
+
     synchronized void add(String action, Resource resource) {
         required.add(new Privileges.Grant(action, resource));
         reachable.add(resource);

@@ -49,7 +49,11 @@ final class ForeignShards {
                     return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
                             .append(
                                     ClusterParameters.SNAPSHOT_HISTORY,
-                                    services.settings().snapshotHistory());
+                                    services.settings().snapshotHistory())
+                            .append(
+                                    ClusterParameters.DIRECT_SHARD_ACCESS,
+                                    ClusterParameters.directShardAccess(
+                                            services.settings().rejectsDirectAccess()));
                 });
     }
 

@@ -42,7 +42,7 @@ public final class Ownerships {
         return Ownership.of(table.key(), table.versionOf(shard), table.rangesOf(shard));
     }
 
-    static KeyRange allKeys(ShardKey key) {
+    public static KeyRange allKeys(ShardKey key) {
         return new KeyRange(key.lowest(), key.highest());
     }
 }

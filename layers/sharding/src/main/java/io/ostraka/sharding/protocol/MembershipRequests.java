@@ -121,7 +121,7 @@ public final class MembershipRequests {
         }
     }
 
-    /** A shard's periodic request for the config servers' cluster ID and history window. It also tells them its own cluster ID. */
+    /** A shard's periodic request for the config servers' cluster ID and the parameters that it copies. It also tells them its own cluster ID. */
     public record CheckClusterRequest(ObjectId clusterId) {
         public static final String NAME = "_configsvrCheckCluster";
 

@@ -79,6 +79,7 @@ public final class ShardGuard implements PlacementGuard {
             placement -> placement.table().map(RoutingTable::size).orElse(0));
     private final CompletableFuture<Parts> first = new CompletableFuture<>();
     private volatile Parts parts;
+    private volatile Optional<DirectAccessGate> direct = Optional.empty();
     private final DatabaseCache databases = new DatabaseCache();
 
     private final SharedCall<String, KnownDatabase> databaseRefreshes = new SharedCall<>();
@@ -107,7 +108,12 @@ public final class ShardGuard implements PlacementGuard {
         first.complete(opened);
     }
 
-    private Parts parts() {
+    /** Sets the gate that also checks the writes of direct clients where the versions of routers are checked. */
+    public void checkDirectWritesWith(DirectAccessGate gate) {
+        direct = Optional.of(gate);
+    }
+
+    Parts parts() {
         Parts now = parts;
         return now != null ? now : first.join();
     }
@@ -140,6 +146,9 @@ public final class ShardGuard implements PlacementGuard {
     public void check(Operation operation, Namespace namespace, Optional<CollectionEntry> collection) {
         Optional<RawDocument> version = operation.options().shardVersion();
         if (version.isEmpty()) {
+            if (!operation.client().ofCluster() && collection.isPresent()) {
+                direct.ifPresent(gate -> gate.checkWrite(operation, collection.get()));
+            }
             return;
         }
         PlacementVersion received = PlacementVersion.of(version.get());
@@ -363,7 +372,7 @@ public final class ShardGuard implements PlacementGuard {
     }
 
     /** This shard's version, once no range of the collection is between two owners. */
-    private PlacementVersion awaitDecided(Operation operation, Namespace namespace) {
+    PlacementVersion awaitDecided(Operation operation, Namespace namespace) {
         CatalogWatch watch = parts().snapshots().watch(operation, () -> waits(operation, namespace));
         while (true) {
             watch.note();
@@ -445,6 +454,24 @@ public final class ShardGuard implements PlacementGuard {
                 .containsKey("database");
     }
 
+    /** Returns the config servers' reply about a database and its tracked collections. Caches it if this shard is the primary. */
+    BsonDocument describeDatabase(String database, Operation operation) {
+        BsonDocument reply = parts().config().ask(new GetDatabaseRequest(database, true).toBson(), operation);
+        Optional<BsonDocument> version = versionIfPrimaryShard(RoutingReply.Database.in(reply));
+        if (version.isEmpty()) {
+            return reply;
+        }
+        try {
+            var _ = refreshDatabase(operation, database, version.get());
+            return reply;
+        } catch (CommandException e) {
+            if (e.code() != STALE_DB_VERSION) {
+                throw e;
+            }
+            return describeDatabase(database, operation);
+        }
+    }
+
     private KnownDatabase refreshDatabase(Operation operation, String database, BsonDocument received) {
         return databaseRefreshes.runUnshared(database, operation, loading -> loadDatabase(loading, database, received));
     }
@@ -488,6 +515,9 @@ public final class ShardGuard implements PlacementGuard {
 
     @Override
     public void checkImplicitCreate(Operation operation, Namespace namespace) {
+        if (!operation.client().ofCluster()) {
+            direct.ifPresent(gate -> gate.checkImplicitCreate(operation, namespace));
+        }
         Optional<PlacementVersion> received = operation.options().shardVersion().map(PlacementVersion::of);
         if (received.isPresent() && !received.get().generation().isUntracked()) {
             // Whoever owns chunks has the collection: it was dropped since, and one made here would have another UUID.

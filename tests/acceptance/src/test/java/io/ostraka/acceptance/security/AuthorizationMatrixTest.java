@@ -46,7 +46,7 @@ class AuthorizationMatrixTest {
             "hostManager",
             "logApplicationMessage",
             "hostManager clusterManager",
-            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic getDiagnosticData keyHeatMap shardKeyReport",
+            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic getDiagnosticData keyHeatMap listDirectShardClients shardKeyReport",
             "clusterMonitor searchCoordinator",
             "createSearchIndexes updateSearchIndex",
             "dbAdminAnyDatabase readWriteAnyDatabase restore",

@@ -64,6 +64,8 @@ class StoredDataTest {
             assertThat(admin.row("old.before")).doesNotContainKey("hashVersion");
             assertThat(directory.resolve("config/ostraka.stamp")).content().contains("format=1");
             assertRetention(cluster, 300, 900);
+            assertThat(admin.refusal("{setClusterParameter: {directShardAccess: {reject: true}}}"))
+                    .isEqualTo(ErrorCode.INCOMPATIBLE_SERVER_VERSION.number());
             assertThat(admin.refusal("{setClusterParameter: {snapshotHistory: {windowSeconds: 60}}}"))
                     .isEqualTo(ErrorCode.INCOMPATIBLE_SERVER_VERSION.number());
 

@@ -24,9 +24,12 @@ public final class ClusterSettingsCommands {
     private final Consumer<Operation> formatUpgrade;
     private final IntSupplier format;
     private final StoredRules rules;
+    private final boolean inCluster;
 
-    public ClusterSettingsCommands(StoredRules rules, IntSupplier format, Consumer<Operation> formatUpgrade) {
+    public ClusterSettingsCommands(
+            StoredRules rules, boolean inCluster, IntSupplier format, Consumer<Operation> formatUpgrade) {
         this.rules = rules;
+        this.inCluster = inCluster;
         this.format = format;
         this.formatUpgrade = formatUpgrade;
     }
@@ -63,13 +66,25 @@ public final class ClusterSettingsCommands {
     }
 
     private BsonDocument setParameter(BsonDocument parameter, Operation operation) {
-        if (parameter.containsKey(ClusterParameters.SNAPSHOT_HISTORY)
-                && !DataFormat.LONG_HISTORY.isAllowedIn(format.getAsInt())) {
-            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
-                    "Cluster parameter %s needs data format %d. Upgrade all members, then run setFeatureCompatibilityVersion.",
-                    ClusterParameters.SNAPSHOT_HISTORY, DataFormat.LONG_HISTORY.since());
+        String name = parameter.getFirstKey();
+        if (name.equals(ClusterParameters.SNAPSHOT_HISTORY)) {
+            checkFormat(name, DataFormat.LONG_HISTORY);
+        } else if (name.equals(ClusterParameters.DIRECT_SHARD_ACCESS)) {
+            if (!inCluster) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "Cluster parameter %s applies only to a sharded cluster. Set it through a router.", name);
+            }
+            checkFormat(name, DataFormat.DIRECT_SHARD_ACCESS);
         }
         return change(now -> now.with(parameter), operation);
+    }
+
+    private void checkFormat(String parameter, DataFormat needed) {
+        if (!needed.isAllowedIn(format.getAsInt())) {
+            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
+                    "Cluster parameter %s needs data format %d. Upgrade all members, then run setFeatureCompatibilityVersion.",
+                    parameter, needed.since());
+        }
     }
 
     private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {

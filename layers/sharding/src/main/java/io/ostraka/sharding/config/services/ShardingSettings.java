@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.services;
 
+import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -68,11 +69,18 @@ public final class ShardingSettings {
 
     /** Returns the value of the cluster parameter {@code snapshotHistory}. */
     public BsonDocument snapshotHistory() {
+        return parameters().snapshotHistory();
+    }
+
+    public boolean rejectsDirectAccess() {
+        return parameters().rejectsDirectAccess();
+    }
+
+    private ClusterParameters parameters() {
         return store.get(ClusterCatalog.SETTINGS, new BsonString(ClusterRules.ID))
                 .map(ClusterRules::of)
                 .orElse(ClusterRules.NONE)
-                .parameters()
-                .snapshotHistory();
+                .parameters();
     }
 
     /** Whether chunks that hold little are merged. */

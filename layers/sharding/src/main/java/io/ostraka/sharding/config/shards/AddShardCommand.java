@@ -414,6 +414,7 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                         new BsonDocument("name", new BsonString(joining.id.name()))
                                 .append("host", new BsonString(shard.connectionString()))));
         services.store().commit(changes);
+        new DirectAccessNotifier(services).notifyMembers(shard, operation);
         wakeBalancer.run();
     }
 

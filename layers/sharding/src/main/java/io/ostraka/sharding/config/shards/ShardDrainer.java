@@ -263,11 +263,13 @@ public final class ShardDrainer {
         checkDraining(id);
         Left left = left(id, operation);
         if (left.isNothing()) {
+            ShardRow shard = services.catalog().shard(id);
             var _ = services.shards().call(id, new DropLeftRequest().toBson(), operation.deadline());
             services.store()
                     .commit(List.of(
                             new CatalogStore.Change.Delete(ClusterCatalog.SHARDS, new BsonString(id.name())),
                             services.changelog().change("removeShard", "", named(id))));
+            new DirectAccessNotifier(services).notifyMembers(shard, operation);
         }
         return left;
     }

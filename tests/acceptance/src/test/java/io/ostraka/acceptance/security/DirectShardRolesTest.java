@@ -1,0 +1,74 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.AccessCluster.code;
+import static io.ostraka.acceptance.security.AccessCluster.createUser;
+import static io.ostraka.acceptance.security.AccessCluster.run;
+import static io.ostraka.acceptance.support.Awaiting.await;
+import static io.ostraka.acceptance.support.Templates.format;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.server.process.MemberProcess;
+import java.nio.file.Path;
+import java.util.List;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.io.TempDir;
+
+/** The cluster parameter {@code directShardAccess} with access control, on a shard that joins and leaves while it is set. */
+class DirectShardRolesTest {
+    private static final String REJECT = "{setClusterParameter: {directShardAccess: {reject: true}}, $db: 'admin'}";
+    private static final String FIND = "{find: 'rows'}";
+    private static final String DELETE = "{delete: 'rows', deletes: [{q: {a: 1}, limit: 0}]}";
+    private static final String CREATE = "{create: 'c', $db: 'fresh'}";
+
+    @Test
+    void rolesDecideFromAddShardUntilRemoveShard(@TempDir Path directory) {
+        try (AccessCluster cluster = new AccessCluster(directory, List.of("shard0"))) {
+            MongoClient router = cluster.client(cluster.router, "root");
+            assertThat(code(cluster.client(cluster.member, "root"), REJECT)).isEqualTo(20);
+            run(router, REJECT);
+            MemberProcess shard = cluster.start(MemberProcess.Kind.SHARD, "later");
+            AccessCluster.createRoot(shard.address());
+            MongoClient root = cluster.client(shard.address(), "root");
+            createUser(root, "app", "['readWriteAnyDatabase']");
+            createUser(root, "repair", "['readWriteAnyDatabase', 'directShardOperations']");
+            createUser(root, "dump", "['readWriteAnyDatabase', 'backup']");
+            createUser(root, "monitor", "['clusterMonitor']");
+            MongoClient app = cluster.client(shard.address(), "app");
+            assertThat(code(app, FIND)).isZero();
+
+            run(router, format("{addShard: '%s', $db: 'admin'}", shard.connectionString()));
+            assertThat(code(app, CREATE)).isEqualTo(13);
+            run(router, "{enableSharding: 'd', primaryShard: 'shard0', $db: 'admin'}");
+            run(router, "{shardCollection: 'd.rows', key: {_id: 'hashed'}, $db: 'admin'}");
+
+            MongoClient repair = cluster.client(shard.address(), "repair");
+            MongoClient dump = cluster.client(shard.address(), "dump");
+            assertThat(List.of(app, dump, repair, root))
+                    .map(client -> code(client, FIND))
+                    .containsExactly(13, 0, 0, 0);
+            assertThat(List.of(app, dump, repair, root))
+                    .map(client -> code(client, DELETE))
+                    .containsExactly(13, 13, 0, 0);
+            assertThat(code(cluster.client(shard.address(), "monitor"), "{collStats: 'rows'}"))
+                    .isZero();
+            try (MongoClient named = MongoClients.create(format(
+                    "mongodb://app:%s@%s/?directConnection=true&appName=directShardOperations",
+                    AccessCluster.PASSWORD.replace(" ", "%20"), shard.address()))) {
+                assertThat(code(named, FIND)).isEqualTo(13);
+            }
+            assertThat(run(router, "{listDirectShardClients: 1, $db: 'admin'}").getList("clients", Document.class))
+                    .extracting(row -> row.get("appName"))
+                    .containsExactlyInAnyOrder("", "directShardOperations");
+
+            run(router, "{drop: 'rows'}");
+            await(() -> run(router, "{removeShard: 'later', $db: 'admin'}")
+                    .get("state")
+                    .equals("completed"));
+            assertThat(code(app, CREATE)).isZero();
+            assertThat(code(app, FIND)).isZero();
+        }
+    }
+}
