@@ -2,7 +2,7 @@ package io.ostraka.sharding.shard;
 
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.time.Clock;
-import java.net.InetAddress;
+import io.ostraka.wire.transport.HostAddresses;
 import java.util.LinkedHashMap;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
@@ -58,10 +58,7 @@ final class DirectClients {
 
     private Counts counts(Client client, String namespace) {
         // The port differs for each connection.
-        String address = client.connection()
-                .remoteAddress()
-                .map(InetAddress::getHostAddress)
-                .orElse(client.remote());
+        String address = HostAddresses.host(client.remote());
         Key key = new Key(
                 truncate(address, MAX_NAME_LENGTH), truncate(client.appName().orElse(""), MAX_NAME_LENGTH));
         Counts counts = clients.computeIfAbsent(key, _ -> new Counts());

@@ -24,6 +24,27 @@ class DirectShardRolesTest {
     private static final String CREATE = "{create: 'c', $db: 'fresh'}";
 
     @Test
+    void aConfigServerThatIsAShardRejectsToo(@TempDir Path directory) {
+        try (AccessCluster cluster = new AccessCluster(directory, List.of("shard0"))) {
+            MongoClient router = cluster.client(cluster.router, "root");
+            run(router, "{transitionFromDedicatedConfigServer: 1, $db: 'admin'}");
+            run(router, "{shardCollection: 'd.rows', key: {_id: 'hashed'}, $db: 'admin'}");
+            createUser(router, "app", "['readWriteAnyDatabase']");
+            MongoClient app = cluster.client(cluster.configServer, "app");
+            assertThat(code(app, FIND)).isZero();
+
+            assertThat(run(router, REJECT).getList("unconfirmed", Document.class))
+                    .isEmpty();
+
+            assertThat(code(app, FIND)).isEqualTo(13);
+            assertThat(code(cluster.client(cluster.router, "app"), FIND)).isZero();
+            assertThat(run(router, "{listDirectShardClients: 1, $db: 'admin'}").getList("clients", Document.class))
+                    .extracting(row -> row.get("shard"))
+                    .containsExactly("config");
+        }
+    }
+
+    @Test
     void rolesDecideFromAddShardUntilRemoveShard(@TempDir Path directory) {
         try (AccessCluster cluster = new AccessCluster(directory, List.of("shard0"))) {
             MongoClient router = cluster.client(cluster.router, "root");
