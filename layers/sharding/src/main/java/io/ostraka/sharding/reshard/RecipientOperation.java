@@ -44,7 +44,6 @@ final class RecipientOperation implements ReshardStream.Owner {
 
     private static final int SUSPECT_OVERHEAD_BYTES = 80;
 
-    private final CopyJobs jobs;
     private final CopyTarget target;
     private final ReshardReceiveRequest request;
     private final List<ReshardStream> streams = new ArrayList<>();
@@ -71,7 +70,6 @@ final class RecipientOperation implements ReshardStream.Owner {
             ToLongFunction<CollectionEntry> fileBytes,
             BooleanSupplier switching) {
         this.switching = switching;
-        this.jobs = jobs;
         this.target = target;
         this.request = request;
         scanner = jobs.term().task("reshard " + request.plan().id() + " duplicates");

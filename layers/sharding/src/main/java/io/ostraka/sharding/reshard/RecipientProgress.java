@@ -103,7 +103,7 @@ final class RecipientProgress {
         StepMeter scan = verified.orElseGet(() -> new StepMeter(clock));
         // When this shard's scan has ended, a larger one is assumed to go on at the same speed.
         double elsewhere = scan.seconds() > 0 ? (double) scan.bytes() * scan.idleSeconds() / scan.seconds() : 0;
-        time.add(Step.VERIFY, scan.bytes(), scan.seconds(), (double) (longestScanBytes() - scan.bytes()) - elsewhere);
+        time.add(Step.VERIFY, scan.bytes(), scan.seconds(), longestScanBytes() - scan.bytes() - Math.round(elsewhere));
         OptionalDouble seconds = time.seconds();
         OptionalDouble catchUp = cloned && !caughtUp ? catchUpSeconds() : OptionalDouble.of(0);
         return seconds.isEmpty() || catchUp.isEmpty()

@@ -22,12 +22,12 @@ final class RemainingTime {
         }
     }
 
-    private record Part(Step step, long done, double seconds, double left) {}
+    private record Part(Step step, long done, double seconds, long left) {}
 
     private final List<Part> parts = new ArrayList<>();
 
     /** Adds a step that has processed {@code done} bytes in some seconds. */
-    RemainingTime add(Step step, long done, double seconds, double bytesLeft) {
+    RemainingTime add(Step step, long done, double seconds, long bytesLeft) {
         parts.add(new Part(step, done, seconds, Math.max(0, bytesLeft)));
         return this;
     }
@@ -43,7 +43,7 @@ final class RemainingTime {
             if (part.left > 0 && work == 0) {
                 return OptionalDouble.empty();
             } else if (part.left > 0) {
-                seconds += part.left
+                seconds += (double) part.left
                         * (part.done > 0 ? part.seconds / (double) part.done : part.step.cost * elapsed / work);
             }
         }

@@ -29,6 +29,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
@@ -74,7 +75,7 @@ final class SortedClone implements AutoCloseable {
     private volatile int donorsLeft;
     private volatile boolean sorting;
     private volatile boolean closed;
-    private volatile long collectedBytes;
+    private final AtomicLong collectedBytes = new AtomicLong();
 
     /**
      * Resumes from the stored boundary.
@@ -145,7 +146,7 @@ final class SortedClone implements AutoCloseable {
 
     /** Returns the size of the documents to write, once all have been collected. */
     Optional<Long> bytesToWrite() {
-        return donorsLeft == 0 ? Optional.of(collectedBytes) : Optional.empty();
+        return donorsLeft == 0 ? Optional.of(collectedBytes.get()) : Optional.empty();
     }
 
     long temporaryBytes() {
@@ -178,7 +179,7 @@ final class SortedClone implements AutoCloseable {
         try {
             useSorter(() -> documents.forEach(
                     each -> sorter.add(each.key(), each.document().toByteArray())));
-            collectedBytes += sizeOf(documents);
+            collectedBytes.addAndGet(sizeOf(documents));
             fetched.add(
                     batch.size(), batch.stream().mapToLong(RawDocument::size).sum());
             collected.set(donor, next);
