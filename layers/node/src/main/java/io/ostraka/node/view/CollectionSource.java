@@ -33,6 +33,9 @@ public final class CollectionSource implements TailedSource {
             KeyString.builder().add(new BsonMinKey(), false).before(),
             KeyString.builder().add(new BsonMaxKey(), false).after());
 
+    private static final IndexKeyRange UNBOUNDED =
+            new IndexKeyRange(KeyString.builder().before(), KeyString.builder().after());
+
     private static final int CHECKS_BEFORE_SHORTCUT = 32;
 
     private long ownershipChecks;
@@ -196,12 +199,18 @@ public final class CollectionSource implements TailedSource {
     @Override
     public OptionalLong count(IndexDefinition definition, IndexKeyRange range, Runnable checkAlive) {
         IndexEntry index = collection.index(definition.name()).orElseThrow();
-        OptionalLong count =
-                index.isImplicit() ? snapshot.stored(collection).countIfCheap(range, checkAlive) : OptionalLong.empty();
+        OptionalLong count = index.isImplicit() ? countRecords(range, checkAlive) : OptionalLong.empty();
         if (count.isPresent() && counted && used.add(index.ident())) {
             snapshot.used(index);
         }
         return count;
+    }
+
+    /** The entries of an implicit index are the records, so a scan of all of them would read every document. */
+    private OptionalLong countRecords(IndexKeyRange range, Runnable checkAlive) {
+        return range.equals(UNBOUNDED) && !collection.isTimeSeries() && snapshot.hasExactTotals()
+                ? OptionalLong.of(snapshot.totals(collection).documents())
+                : snapshot.stored(collection).countIfCheap(range, checkAlive);
     }
 
     @Override
