@@ -95,6 +95,8 @@ public enum DataFormat {
     SELECTIVE_SESSION_COPIES(9),
     /** A resharding donor that runs out of disk space can release its oplog. Earlier releases would continue after the gap. */
     RELEASED_RESHARDING_OPLOG(9),
+    /** The config servers can ask a shard to estimate the sizes of chunks instead of counting them. */
+    ESTIMATED_CHUNK_SIZES(9),
     /** The coordinator of a resharding can poll a recipient without sending the plan. */
     RESHARDING_POLLS(9),
     /** New shards store a collection in key order although its first shard does not. Earlier releases would not reshard that one. */

@@ -341,7 +341,7 @@ public final class ConfigServer implements AutoCloseable {
         List<Command<?>> all = new ArrayList<>();
         all.addAll(new RoutingCommands(services, foreign).all());
         all.add(foreign.command(() -> clusterId));
-        all.addAll(new ChunkCommitCommands(services, moves).all());
+        all.addAll(new ChunkCommitCommands(services, moves, balancer::wake).all());
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(collectionDdl.all());

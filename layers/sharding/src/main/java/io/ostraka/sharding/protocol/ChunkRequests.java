@@ -85,18 +85,25 @@ public final class ChunkRequests {
         }
     }
 
-    /** Config server to shard: measures each {@code {min, max}} range. */
-    public record ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges) {
+    /** Config server to shard: measures each {@code {min, max}} range, or estimates it without a scan. */
+    public record ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges, boolean estimate) {
         public static final String NAME = "_shardsvrChunkSizes";
+
+        public ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges) {
+            this(namespace, ranges, false);
+        }
 
         public static ChunkSizesRequest parse(Fields fields) {
             return new ChunkSizesRequest(
                     Namespace.parse(fields.ownString()),
-                    fields.array("ranges").stream().map(BsonValue::asDocument).toList());
+                    fields.array("ranges").stream().map(BsonValue::asDocument).toList(),
+                    fields.bool("estimate", false));
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(NAME, new BsonString(namespace.toString())).append("ranges", new BsonArray(ranges));
+            BsonDocument request = new BsonDocument(NAME, new BsonString(namespace.toString()))
+                    .append("ranges", new BsonArray(ranges));
+            return estimate ? request.append("estimate", BsonBoolean.TRUE) : request;
         }
     }
 

@@ -19,6 +19,7 @@ import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import io.ostraka.sharding.protocol.Replies.SplitPointsReply;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonDocument;
 
 /**
@@ -34,7 +35,7 @@ public final class SplitCommand {
 
     private SplitCommand() {}
 
-    /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...] }  →  { bytes: [n ...] }}, counted by the key's index. */
+    /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...], estimate? }  →  { bytes: [n ...] }} */
     public static Command<?> sizes(Snapshots snapshots) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
@@ -47,7 +48,7 @@ public final class SplitCommand {
                                         key.bounds().encode(range.getDocument("min")),
                                         key.bounds().encode(range.getDocument("max"))))
                                 .toList();
-                        for (long size : SplitPoints.sizes(snapshot, entry, key, ranges, operation)) {
+                        for (long size : RangeSizes.of(snapshot, entry, key, ranges, request.estimate(), operation)) {
                             bytes.add(size);
                         }
                     }
@@ -75,7 +76,8 @@ public final class SplitCommand {
                     if (request.bytes() > 0) {
                         try (Snapshot snapshot = snapshots.open()) {
                             CollectionEntry entry = snapshot.catalog().get(request.namespace());
-                            points.addAll(part(snapshot, entry, key, range, request, operation));
+                            part(snapshot, entry, key, range, request, operation)
+                                    .ifPresent(points::add);
                         }
                         return new SplitPointsReply(points).toBson();
                     }
@@ -84,21 +86,16 @@ public final class SplitCommand {
                 });
     }
 
-    private static List<BsonDocument> part(
+    private static Optional<BsonDocument> part(
             Snapshot snapshot,
             CollectionEntry entry,
             ShardKey key,
             KeyRange range,
             SplitPointsRequest request,
             Operation operation) {
-        long all = SplitPoints.every(snapshot, entry, key, range, Long.MAX_VALUE, operation)
-                .bytes();
-        if (all <= request.bytes()) {
-            return List.of();
-        }
-        long below = request.fromTop() ? all - request.bytes() : request.bytes();
-        return SplitPoints.every(snapshot, entry, key, range, below, operation).points().stream()
-                .limit(1)
-                .toList();
+        long below = request.fromTop()
+                ? SplitPoints.count(snapshot, entry, key, range, operation).bytes() - request.bytes()
+                : request.bytes();
+        return below > 0 ? SplitPoints.after(snapshot, entry, key, range, below, operation) : Optional.empty();
     }
 }

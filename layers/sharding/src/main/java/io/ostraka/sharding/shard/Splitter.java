@@ -518,7 +518,7 @@ public final class Splitter {
         looked.put(id, Checked.of(known.get(), chunk));
     }
 
-    /** Splits a chunk that is too large. Returns its previous size, or an upper bound below {@code chunkBytes}. */
+    /** Splits a chunk that is too large. Otherwise returns an upper bound of its size below {@code chunkBytes}. */
     private long split(RoutingTable table, Chunk chunk, long chunkBytes, boolean rising) {
         SplitPoints found;
         try (Snapshot snapshot = snapshots.open()) {
@@ -532,7 +532,7 @@ public final class Splitter {
             }
             found = SplitPoints.ofChunk(snapshot, entry.get(), table.key(), chunk.range(), chunkBytes, new ScanPacer());
         }
-        if (found.bytes() < chunkBytes) {
+        if (!found.truncated() && found.bytes() < chunkBytes) {
             return found.bytes();
         }
         if (found.points().isEmpty()) {
@@ -559,7 +559,7 @@ public final class Splitter {
         if (top) {
             moveTop(table, points.getLast());
         }
-        return found.bytes();
+        return Math.max(chunkBytes, found.bytes());
     }
 
     private static boolean isAbove(ShardKey key, BsonDocument one, BsonDocument other) {

@@ -13,6 +13,7 @@ import java.util.TreeMap;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Measures the {@link Cost} of operations in a world, and separates it from periodic background work. */
@@ -29,19 +30,15 @@ final class CostMeter {
         this.world = world;
         this.network = network;
         network.observe(frame -> {
-            String command = commandOf(frame);
+            String command = bodyOf(frame).getFirstKey();
             listener.accept(command);
             requests.merge(command, 1L, Long::sum);
         });
     }
 
-    private static String commandOf(byte[] frame) {
+    static BsonDocument bodyOf(byte[] frame) {
         try {
-            return ((Incoming.Msg) FrameDecoder.decode(frame))
-                    .message()
-                    .body()
-                    .toBson()
-                    .getFirstKey();
+            return ((Incoming.Msg) FrameDecoder.decode(frame)).message().body().toBson();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

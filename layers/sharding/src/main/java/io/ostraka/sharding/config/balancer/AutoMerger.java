@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.balancer;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
@@ -15,10 +16,12 @@ import java.nio.ByteBuffer;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 
@@ -59,67 +62,92 @@ public final class AutoMerger {
         if (!on || rows.isEmpty()) {
             return;
         }
-        Set<ShardId> absent = sizes.askAll().absent().keySet();
+        ShardSizes.Survey survey = sizes.askAll();
+        boolean estimate =
+                DataFormat.ESTIMATED_CHUNK_SIZES.isAllowedIn(services.store().formatVersion());
         for (CollectionRow row : rows) {
             operation.checkAlive();
-            merge(row, limits.settled(), row.mergesEmpty(), absent);
+            Set<ShardId> skipped = new HashSet<>(survey.absent().keySet());
+            // Without the shard key's index, each request would scan the whole collection.
+            survey.replies().forEach((shard, reply) -> {
+                if (reply.withoutKeyIndex().contains(row.namespace().toString())) {
+                    skipped.add(shard);
+                }
+            });
+            forEachRun(row, limits.settled(), skipped, run -> {
+                List<List<ChunkRow>> candidates = estimate ? groups(row, run, row.mergesEmpty(), true) : List.of(run);
+                candidates.forEach(chunks -> merge(row, chunks, row.mergesEmpty()));
+            });
         }
     }
 
     /** Merges also what came a moment ago, and what is empty. */
     void mergeAll(CollectionRow row) {
-        merge(row, Duration.ZERO, true, Set.of());
+        forEachRun(row, Duration.ZERO, Set.of(), run -> merge(row, run, true));
     }
 
-    private void merge(CollectionRow row, Duration since, boolean empty, Set<ShardId> absent) {
+    /** Visits the runs of adjacent chunks that could be merged if they were small enough. */
+    private void forEachRun(CollectionRow row, Duration since, Set<ShardId> skipped, Consumer<List<ChunkRow>> action) {
         Set<ByteBuffer> edges = zones.edges(row);
         long settled = (services.clock().wallMillis() - since.toMillis()) / 1_000;
         List<ChunkRow> neighbours = new ArrayList<>();
         for (ChunkRow chunk : services.catalog().chunks(row.namespace())) {
             boolean stays = chunk.jumbo()
-                    || absent.contains(chunk.shard())
+                    || skipped.contains(chunk.shard())
                     || Integer.toUnsignedLong(chunk.since().getTime()) > settled;
             boolean joins = !neighbours.isEmpty()
                     && neighbours.size() < ASKED
                     && chunk.shard().equals(neighbours.getFirst().shard())
                     && !edges.contains(ByteBuffer.wrap(chunk.range().min()));
             if (stays || !joins) {
-                merge(row, neighbours, empty);
+                action.accept(neighbours);
                 neighbours.clear();
             }
             if (!stays) {
                 neighbours.add(chunk);
             }
         }
-        merge(row, neighbours, empty);
+        action.accept(neighbours);
     }
 
+    /** Counts the chunks first, because an estimate is too coarse to decide a merge. */
     private void merge(CollectionRow row, List<ChunkRow> neighbours, boolean empty) {
-        if (neighbours.size() < 2) {
-            return;
-        }
-        long chunkBytes = services.settings().chunkBytes(row);
-        // One that must not be merged counts as one that is too large for it.
-        List<Long> bytes = bytes(row, neighbours).stream()
-                .map(size -> size == 0 && !empty ? Long.valueOf(chunkBytes) : size)
-                .toList();
-        for (int[] merge : MergePolicy.merges(bytes, chunkBytes)) {
-            ChunkRow unused = services.splits()
+        for (List<ChunkRow> group : groups(row, neighbours, empty, false)) {
+            var _ = services.splits()
                     .merge(
                             row.namespace(),
-                            neighbours.get(merge[0]).min(),
-                            neighbours.get(merge[1]).max());
+                            group.getFirst().min(),
+                            group.getLast().max());
         }
     }
 
-    /** How much is in each chunk, as their shards count it. */
+    /** Returns the groups of neighbours that are small enough to become one chunk. */
+    private List<List<ChunkRow>> groups(CollectionRow row, List<ChunkRow> neighbours, boolean empty, boolean estimate) {
+        if (neighbours.size() < 2) {
+            return List.of();
+        }
+        long chunkBytes = services.settings().chunkBytes(row);
+        // A chunk that must not be merged counts as too large.
+        List<Long> bytes = bytes(row, neighbours, estimate).stream()
+                .map(size -> size == 0 && !empty ? Long.valueOf(chunkBytes) : size)
+                .toList();
+        return MergePolicy.merges(bytes, chunkBytes).stream()
+                .map(merge -> neighbours.subList(merge[0], merge[1] + 1))
+                .toList();
+    }
+
+    /** Returns the size of each chunk, as its shard counts it. */
     List<Long> bytes(CollectionRow row, List<ChunkRow> chunks) {
+        return bytes(row, chunks, false);
+    }
+
+    private List<Long> bytes(CollectionRow row, List<ChunkRow> chunks, boolean estimate) {
         Map<ShardId, List<ChunkRow>> byShard = chunks.stream().collect(Collectors.groupingBy(ChunkRow::shard));
         Map<ChunkRow, Long> all = new HashMap<>();
         byShard.forEach((shard, its) -> {
             for (int from = 0; from < its.size(); from += CHUNKS_PER_REQUEST) {
                 List<ChunkRow> asked = its.subList(from, Math.min(its.size(), from + CHUNKS_PER_REQUEST));
-                List<Long> sizes = sizes(row, shard, asked);
+                List<Long> sizes = sizes(row, shard, asked, estimate);
                 for (int i = 0; i < asked.size(); i++) {
                     all.put(asked.get(i), sizes.get(i));
                 }
@@ -128,13 +156,13 @@ public final class AutoMerger {
         return chunks.stream().map(all::get).toList();
     }
 
-    private List<Long> sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks) {
+    private List<Long> sizes(CollectionRow row, ShardId shard, List<ChunkRow> chunks, boolean estimate) {
         List<BsonDocument> ranges = new ArrayList<>();
         chunks.forEach(chunk -> ranges.add(new BsonDocument("min", chunk.min()).append("max", chunk.max())));
         return ChunkSizesReply.parse(services.shards()
                         .call(
                                 shard,
-                                new ChunkSizesRequest(row.namespace(), ranges).toBson(),
+                                new ChunkSizesRequest(row.namespace(), ranges, estimate).toBson(),
                                 Deadline.in(services.clock(), SIZES_MILLIS)))
                 .bytes();
     }

@@ -35,10 +35,15 @@ import org.bson.BsonInt32;
  * Commit and settle answer what is recorded ({@code COMMITTED} or {@code ABORTED}), however often they are asked.
  */
 public final class ChunkCommitCommands {
+    /** A chunk that writes have just filled has at most this many parts. */
+    private static final int ROUTINE_PARTS = 4;
+
     private final ConfigServices services;
+    private final Runnable wakeBalancer;
     private final ChunkMigrations moves;
 
-    public ChunkCommitCommands(ConfigServices services, ChunkMigrations moves) {
+    public ChunkCommitCommands(ConfigServices services, ChunkMigrations moves, Runnable wakeBalancer) {
+        this.wakeBalancer = wakeBalancer;
         this.services = services;
         this.moves = moves;
     }
@@ -65,6 +70,11 @@ public final class ChunkCommitCommands {
     private BsonDocument split(CommitSplitRequest request, Operation operation) {
         List<ChunkRow> chunks = services.splits()
                 .split(request.namespace(), Optional.of(request.version().generation()), request.points());
+        // Existing data could not move before this split. After a routine one, a round would compete with the top
+        // chunk's migration.
+        if (chunks.size() > ROUTINE_PARTS) {
+            wakeBalancer.run();
+        }
         return new BsonDocument("chunks", new BsonInt32(chunks.size()));
     }
 
