@@ -208,7 +208,11 @@ public final class CollectionSource implements TailedSource {
 
     /** The entries of an implicit index are the records, so a scan of all of them would read every document. */
     private OptionalLong countRecords(IndexKeyRange range, Runnable checkAlive) {
-        return range.equals(UNBOUNDED) && !collection.isTimeSeries() && snapshot.hasExactTotals()
+        // The counter omits a transaction's own writes.
+        return range.equals(UNBOUNDED)
+                        && !collection.isTimeSeries()
+                        && !snapshot.store().isView()
+                        && snapshot.hasExactTotals()
                 ? OptionalLong.of(snapshot.totals(collection).documents())
                 : snapshot.stored(collection).countIfCheap(range, checkAlive);
     }

@@ -113,17 +113,19 @@ class ExistingDataTest {
 
             cluster.write("{delete: 'c', deletes: [{q: {k: 7}, limit: 1}]}");
             count(cluster, "{}", 399);
-            SimulatedTransaction transaction = cluster.client().begin(cluster.client());
-            var _ = transaction.statement("{insert: 'c', documents: [{k: -1}, {k: -2}]}");
-            cluster.write("{delete: 'c', deletes: [{q: {k: 8}, limit: 1}]}");
-            assertThat(transaction
-                            .statement(json(COUNT, "{}"))
-                            .getDocument("cursor")
-                            .getArray("firstBatch"))
-                    .containsExactly(BsonDocument.parse("{_id: 1, n: 401}"));
-            count(cluster, "{}", 398);
+            boolean committed = cluster.world().client().begin(cluster.client()).run(transaction -> {
+                var _ = transaction.statement("{insert: 'c', documents: [{k: -1}, {k: -2}]}");
+                cluster.write("{delete: 'c', deletes: [{q: {k: 8}, limit: 1}]}");
+                assertThat(transaction
+                                .statement(json(COUNT, "{}"))
+                                .getDocument("cursor")
+                                .getArray("firstBatch"))
+                        .containsExactly(BsonDocument.parse("{_id: 1, n: 401}"));
+                count(cluster, "{}", 398);
+            });
+            assertThat(committed).isTrue();
             cluster.admin("{moveRange: 'd.c', min: {k: 300}, max: {k: {$maxKey: 1}}, toShard: 'shard1'}");
-            count(cluster, "{}", 398);
+            count(cluster, "{}", 400);
         });
     }
 
