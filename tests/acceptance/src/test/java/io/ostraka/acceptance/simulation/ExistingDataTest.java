@@ -36,6 +36,8 @@ class ExistingDataTest {
             cluster.admin("{balancerStart: 1}");
             cluster.pause(Duration.ofSeconds(1));
             cluster.admin(SHARD);
+            assertThat(cluster.client().untilKnown("admin", BsonDocument.parse("{balancerCollectionStatus: 'd.c'}")))
+                    .containsEntry("firstComplianceViolation", new BsonString("chunksImbalance"));
             // An idle balancer starts its next round after 10 s.
             cluster.pause(Duration.ofSeconds(5));
             assertThat(changes(cluster, "moveChunk.commit")).hasSizeGreaterThanOrEqualTo(7);

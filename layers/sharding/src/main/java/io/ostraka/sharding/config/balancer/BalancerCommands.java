@@ -126,12 +126,14 @@ public final class BalancerCommands {
         BalancerPolicy.Plan status = BalancerPolicy.status(state, load, collection);
         List<MigrationBlocker> found = blockers.ofCollection(namespace, survey);
         boolean defragmenting = row.flatMap(CollectionRow::defragmentation).isPresent();
+        boolean awaitsSplit = awaitsFirstSplit(state, collection);
         BsonDocument reply = new BsonDocument(
                         "chunkSize", new BsonDouble((double) collection.chunkBytes() / ShardingSettings.MEGABYTE))
                 .append(
                         "balancerCompliant",
                         BsonBoolean.valueOf(!defragmenting
                                 && status.moves().isEmpty()
+                                && !awaitsSplit
                                 && state.absent().isEmpty()));
         if (defragmenting) {
             reply.append("firstComplianceViolation", new BsonString("defragmentingChunks"))
@@ -161,6 +163,10 @@ public final class BalancerCommands {
                                     + survey.absent().keySet().stream()
                                             .map(ShardId::name)
                                             .collect(Collectors.joining(", "))));
+        } else if (awaitsSplit) {
+            reply.append("firstComplianceViolation", new BsonString(BalancerPolicy.Reason.IMBALANCE.word()))
+                    .append("detail", new BsonString("The collection's only chunk has not been split yet."))
+                    .append("progress", progress(state, collection));
         }
         MigrationBlocker.putInto(reply, found);
         reply.append(
@@ -180,6 +186,14 @@ public final class BalancerCommands {
                             .toList()));
         }
         return reply;
+    }
+
+    /** No move can be planned for a large collection that was just sharded, although it is not balanced. */
+    private boolean awaitsFirstSplit(ClusterState state, ClusterState.Collection collection) {
+        return collection.table().size() == 1
+                && collection.jumbo().isEmpty()
+                && services.settings().autosplit()
+                && BalancerPolicy.bytesToMove(state, collection) > collection.chunkBytes();
     }
 
     /** The leader of a colocation group reports for all members. */
