@@ -177,8 +177,16 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
         }
 
         private Optional<ShardId> primaryShard() {
-            return first("databases", new Document("_id", database), new BsonDocument())
-                    .map(found -> new ShardId(found.getString("primary").getValue()));
+            Optional<BsonDocument> found = first("databases", new Document("_id", database), new BsonDocument());
+            // The first shard can have had the database as a replica set.
+            if (found.isEmpty()
+                    && first("shards", new Document(), new BsonDocument()).isEmpty()
+                    && !services.ofConfig("shards", operation).isEmpty()) {
+                throw ErrorCode.SNAPSHOT_TOO_OLD.because(
+                        "Cannot read '%s' at a time before the cluster's first shard was added. Choose a later time.",
+                        database);
+            }
+            return found.map(row -> new ShardId(row.getString("primary").getValue()));
         }
 
         private Optional<ShardId> owner(BsonDocument collection) {

@@ -10,6 +10,7 @@ import io.ostraka.command.request.cluster.RoutingRequests.GetShardVersionRequest
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.RouterPingRequest;
 import io.ostraka.command.watch.StreamPlacement;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.SharedCall;
 import io.ostraka.core.placement.GlobalIndex;
@@ -151,6 +152,15 @@ final class RoutingCommands {
     private BsonDocument routingAt(
             BsonTimestamp time, GetRoutingRequest request, Supplier<Optional<RoutingTable>> latest) {
         ClusterCatalog then = services.catalog().at(time); // The store has now reached that time.
+        // The first shard can have had data as a replica set, and this catalog would report none.
+        if (request.at().isPresent()
+                && then.database(request.namespace().database()).isEmpty()
+                && then.shards().isEmpty()
+                && !services.catalog().shards().isEmpty()) {
+            throw ErrorCode.SNAPSHOT_TOO_OLD.because(
+                    "Cannot read '%s' at a time before the cluster's first shard was added. Start a new snapshot.",
+                    request.namespace());
+        }
         Optional<CollectionRow> row = then.collection(request.namespace());
         Optional<RoutingTable> current = row.flatMap(_ -> latest.get());
         return routing(request, then, row.map(found -> pastTables.at(time, found, current)), current);
