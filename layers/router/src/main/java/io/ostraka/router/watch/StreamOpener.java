@@ -41,7 +41,10 @@ public final class StreamOpener {
                 given.orElseGet(() -> ResumeToken.highWater(now.orElseThrow().getValue()));
         FeedFactory factory = new FeedFactory(services, pollers, routing, spec, operation);
         if (spec.stage().start().filter(ResumeToken::isOfReplicaSet).isPresent()) {
-            checkHasEvent(factory, first.orElseThrow(), start.time());
+            checkHasEvent(
+                    new FeedFactory(services, pollers, routing, spec.everyToken(), operation),
+                    first.orElseThrow(),
+                    start.time());
         }
         return new ClusterStream(
                 FeedSet.open(
@@ -71,7 +74,7 @@ public final class StreamOpener {
                             .noneMatch(event -> ResumeToken.ofEvent(event).time() == time)) {
                 throw ErrorCode.CHANGE_STREAM_HISTORY_LOST
                         .because(
-                                "Cannot resume the change stream: its token is from a replica set, but the cluster's oldest shard, '%s', has no such event for this pipeline. Start from a later time.",
+                                "Cannot resume the change stream: its token is from a replica set, but the cluster's oldest shard, '%s', has no such event. Start from a later time.",
                                 first.shard().name())
                         .labelled("NonResumableChangeStreamError");
             }

@@ -90,8 +90,10 @@ class StreamsFromReplicaSetTest {
                     ClusterByHand cluster = new ClusterByHand(folder, 1);
                     MongoClient client = cluster.client()) {
                 insert(direct, 4);
+                var beforeAddition = new Admin(direct).run("{ping: 1}").get("operationTime", BsonTimestamp.class);
                 assertFails(data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ShardNotFound");
                 new Admin(client).run(new Document("addShard", "rs/" + member.address()).append("name", "first"));
+                assertNoSnapshotAt(beforeAddition, client);
                 insert(direct, 5, 6);
                 var late = through(
                         5, data(direct).watch().resumeAfter(old.getLast().getResumeToken()));
@@ -102,6 +104,12 @@ class StreamsFromReplicaSetTest {
                 assertFrom(
                         1,
                         data(client).watch().startAtOperationTime(old.getFirst().getClusterTime()));
+                var withoutFirst = List.of(Document.parse("{$match: {'documentKey._id': {$gt: 1}}}"));
+                assertFrom(
+                        2,
+                        data(client)
+                                .watch(withoutFirst)
+                                .resumeAfter(old.getFirst().getResumeToken()));
                 assertFrom(3, client.watch().startAfter(old.get(1).getResumeToken()));
                 assertFrom(6, data(client).watch().resumeAfter(late.getLast().getResumeToken()));
                 var routed = through(
@@ -120,6 +128,15 @@ class StreamsFromReplicaSetTest {
                 assertFails(
                         data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ChangeStreamHistoryLost");
             }
+        }
+    }
+
+    /** The catalog of that time has no database, which must not pass for an empty one. */
+    private static void assertNoSnapshotAt(BsonTimestamp time, MongoClient client) {
+        for (Document command : List.of(new Document("find", "c"), new Document("snapshotCatalog", 1))) {
+            command.append("readConcern", new Document("level", "snapshot").append("atClusterTime", time));
+            assertThatThrownBy(() -> client.getDatabase("d").runCommand(command))
+                    .hasMessageContainingAll("SnapshotTooOld", "before the cluster's first shard");
         }
     }
 
