@@ -26,9 +26,11 @@ final class CatalogReaders {
                     .containsExactlyInAnyOrderElementsOf(
                             Stream.concat(collections, views).toList());
         }
-        assertThat(cluster.read("admin", json("{checkMetadataConsistency: 1, checkIndexes: true}")))
-                .as("inconsistencies")
-                .isEmpty();
+        if (cluster.hasRouters()) {
+            assertThat(cluster.read("admin", json("{checkMetadataConsistency: 1, checkIndexes: true}")))
+                    .as("inconsistencies")
+                    .isEmpty();
+        }
     }
 
     private static Stream<String> names(List<BsonDocument> listing) {
@@ -53,7 +55,7 @@ final class CatalogReaders {
         BsonDocument stats = cluster.query(turn.database(), json("{collStats: '%s'}", turn.name()));
         assertThat(Documents.integer(stats, "count")).as("%s", stats).isEqualTo(collection.size());
         // The size includes orphans.
-        if (Documents.integer(stats, "numOrphanDocs") == 0) {
+        if (!cluster.hasRouters() || Documents.integer(stats, "numOrphanDocs") == 0) {
             assertThat(stats.getNumber("size").longValue())
                     .as("%s", stats)
                     .isEqualTo(Documents.bytes(collection.documents()));

@@ -21,7 +21,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 
-/** Sends a run's commands, through its routers in turn, and records those that change something. */
+/** Sends a run's commands, through its routers in turn or to its only replica set, and records those that change something. */
 final class Cluster implements AutoCloseable {
     private static final Duration TIMEOUT = Connections.TIMEOUT;
     private static final long FIRST_POLL_NANOS = 2_000_000;
@@ -43,9 +43,10 @@ final class Cluster implements AutoCloseable {
     private final Setup setup;
     private final Transcript transcript;
     private final Connections connections;
-    private final List<String> routers;
     private final AtomicInteger turn = new AtomicInteger();
     private long transactions;
+    private volatile List<String> routers;
+    private long lastReplicaSetTime;
 
     Cluster(Deployment deployment, Setup setup, Transcript transcript) {
         this.deployment = deployment;
@@ -67,8 +68,32 @@ final class Cluster implements AutoCloseable {
         return transcript;
     }
 
+    /** Returns the application's next address. */
     String router() {
-        return routers.get(turn.incrementAndGet() % routers.size());
+        return hasRouters() ? routers.get(turn.incrementAndGet() % routers.size()) : primary(Deployment.FIRST_SHARD);
+    }
+
+    boolean hasRouters() {
+        return !routers.isEmpty();
+    }
+
+    /** Sends later commands to the routers that the deployment has started since. */
+    void switchToRouters() {
+        lastReplicaSetTime =
+                query("admin", json("{ping: 1}")).getTimestamp("operationTime").getValue();
+        routers = deployment.routers();
+    }
+
+    /** Whether an event of this cluster time precedes the switch to the routers. */
+    boolean precedesRouters(long time) {
+        return time <= lastReplicaSetTime;
+    }
+
+    void configureBalancer() {
+        query("admin", json("{balancerStop: 1}"));
+        if (setup.splitsEarly()) {
+            ChunkActions.setChunkSize(this, setup.scale().chunkMegabytes());
+        }
     }
 
     /** Sets the parameters that a member forgets when it restarts. */
@@ -86,6 +111,9 @@ final class Cluster implements AutoCloseable {
 
     /** Returns the names of the current shards. */
     List<String> shards() {
+        if (!hasRouters()) {
+            return List.of(Deployment.FIRST_SHARD);
+        }
         return read("config", json("{find: 'shards', sort: {_id: 1}}")).stream()
                 .map(shard -> shard.getString("_id").getValue())
                 .toList();

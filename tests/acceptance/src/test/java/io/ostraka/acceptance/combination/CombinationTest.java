@@ -47,7 +47,7 @@ class CombinationTest {
     @Test
     @Tag("scaled")
     void everyActionAgreesWithTheModelInTheSimulation() {
-        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
         List<Action> actions = Action.all().stream()
                 .filter(action -> !REAL_ONLY.contains(action))
                 .toList();
@@ -57,9 +57,16 @@ class CombinationTest {
     @Test
     @Tag("scaled")
     void everyMemberAndABackupAgreeWithTheModel() {
-        Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+        Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
         List<Action> actions =
                 Stream.concat(REAL_ONLY.stream(), Stream.of(ChunkActions.MOVE)).toList();
+        assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
+    }
+
+    @Test
+    void aReplicaSetAgreesWithTheModelBeforeAndAfterItBecomesAShard() {
+        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, new Setup.Cleanup(0, 300), true, 8);
+        List<Action> actions = List.of(KeyActions.SHARD, ChunkActions.MOVE, WriteActions.MIXED);
         assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
     }
 
@@ -85,7 +92,7 @@ class CombinationTest {
         Mutant mutant = Mutant.OPLOG_READ_CACHES_MISSES;
         long first = TestSize.seed(SEED, 0);
         for (long seed = first; seed < first + MAX_MUTANT_SEEDS; seed++) {
-            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
             Run.Outcome outcome = Run.generate(setup, mutant);
             if (outcome.failure().isPresent()) {
                 Run.Outcome shrunk = shrink(setup, mutant, outcome);
@@ -103,7 +110,7 @@ class CombinationTest {
     @Test
     void aChangeStreamThatMissesANewOwnerIsFound() {
         for (long seed = 1; seed <= MAX_MUTANT_SEEDS; seed++) {
-            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true);
+            Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
             Run.Outcome outcome = Run.replay(setup, Mutant.STREAM_MISSES_RECIPIENT, migrations(seed));
             if (outcome.failure().isPresent()) {
                 System.out.println(

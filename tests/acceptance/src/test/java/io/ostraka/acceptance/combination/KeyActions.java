@@ -7,6 +7,7 @@ import static io.ostraka.acceptance.combination.Json.json;
 
 import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.core.error.ErrorCode;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
@@ -144,12 +145,23 @@ final class KeyActions {
         boolean busy = Stream.of(turn, other)
                 .flatMap(each -> turn.cluster().tracked(each.slot()).stream())
                 .anyMatch(entry -> entry.containsKey("defragmentCollection") || entry.containsKey("reshardingFields"));
+        List<ErrorCode> refusals = new ArrayList<>();
+        if (busy) {
+            refusals.add(ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS);
+        }
+        // A default is part of the key, and shardCollection cannot name it.
+        if (turn.cluster()
+                .tracked(other.slot())
+                .filter(entry -> entry.containsKey("keyDefaults"))
+                .isPresent()) {
+            refusals.add(ErrorCode.ALREADY_INITIALIZED);
+        }
         changeKey(
                 other,
                 command.append(
                         "colocateWith",
                         leaves ? BsonBoolean.FALSE : new BsonString(turn.slot().toString())),
-                busy ? new ErrorCode[] {ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS} : new ErrorCode[0]);
+                refusals.toArray(ErrorCode[]::new));
     }
 
     private static void refine(Turn turn) {

@@ -23,15 +23,20 @@ final class MaintenanceActions {
             new Action("read without a config primary", 2, "", REAL, MaintenanceActions::readWithoutConfigPrimary);
     static final Action BACK_UP = new Action("back up and restore", 4, "", REAL, Restores::check);
 
+    static final Action COMPACT = new Action("seal and compact", 5, "compact", EXISTS, MaintenanceActions::compact);
+    static final Action EXPIRE =
+            new Action("expire", 3, "", EXISTS.and(turn -> !turn.collection().isCapped), MaintenanceActions::expire);
+    static final Action STEP_DOWN = new Action("step down", 3, "", ALWAYS, MaintenanceActions::stepDown);
+
     static final List<Action> ALL = List.of(
-            new Action("seal and compact", 5, "compact", EXISTS, MaintenanceActions::compact),
-            new Action("expire", 3, "", EXISTS.and(turn -> !turn.collection().isCapped), MaintenanceActions::expire),
+            COMPACT,
+            EXPIRE,
             new Action("await orphan cleanup", 3, "cleanupOrphaned", SHARDED, MaintenanceActions::cleanUpOrphans),
             new Action("rebuild the indexes", 1, "reIndex", EXISTS, MaintenanceActions::reIndex),
             new Action("idle", 3, "", REAL.negate(), MaintenanceActions::idle),
             new Action("restart a member", 4, "", ALWAYS, MaintenanceActions::restartMember),
             new Action("restart a router", 1, "", ALWAYS, MaintenanceActions::restartRouter),
-            new Action("step down", 3, "", ALWAYS, MaintenanceActions::stepDown),
+            STEP_DOWN,
             RESYNC,
             CONFIG_OUTAGE,
             BACK_UP);
@@ -149,9 +154,15 @@ final class MaintenanceActions {
         Cluster cluster = turn.cluster();
         Deployment deployment = cluster.deployment();
         String replicaSet = turn.pick(deployment.replicaSets());
-        int member = turn.random().nextInt(deployment.members(replicaSet).size());
+        restart(
+                cluster,
+                replicaSet,
+                turn.random().nextInt(deployment.members(replicaSet).size()));
+    }
+
+    static void restart(Cluster cluster, String replicaSet, int member) {
         cluster.transcript().interrupt("restart member " + member + " of " + replicaSet);
-        deployment.restart(replicaSet, member);
+        cluster.deployment().restart(replicaSet, member);
         rejoin(cluster, replicaSet, member);
     }
 

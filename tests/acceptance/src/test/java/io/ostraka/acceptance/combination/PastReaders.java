@@ -114,7 +114,10 @@ final class PastReaders {
                     + 1;
             boolean expected = switch (error.code()) {
                 case SNAPSHOT_TOO_OLD ->
-                    lostShard || seconds >= cluster.setup().cleanup().historySeconds();
+                    lostShard
+                            || cluster.precedesRouters(
+                                    snapshot.time().asTimestamp().getValue())
+                            || seconds >= cluster.setup().cleanup().historySeconds();
                 case MIGRATION_CONFLICT, SHARD_NOT_FOUND -> lostShard;
                 default -> false;
             };

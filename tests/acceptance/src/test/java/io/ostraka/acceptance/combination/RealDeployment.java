@@ -34,6 +34,7 @@ import org.bson.BsonInt32;
 
 /** A config server, two shards and two routers in this JVM, on sockets and the real clock. Each member has its own store and log. */
 final class RealDeployment implements Deployment, AutoCloseable {
+    private static final String SECOND_SHARD = "shard1";
     private static final Balancer.Limits BALANCER = new Balancer.Limits(
             Duration.ofMillis(50),
             Duration.ofMillis(300),
@@ -49,28 +50,44 @@ final class RealDeployment implements Deployment, AutoCloseable {
 
     private String configServers;
     private int configOutages;
+    private MemberProcess.Kind shardKind = MemberProcess.Kind.SHARD;
 
     RealDeployment(Path directory) {
         this.directory = directory;
     }
 
-    /** Runs a workload on a new cluster whose shards have the given number of members. */
-    static void run(int members, Consumer<Deployment> workload) {
+    /** Runs a workload on a new cluster or replica set. Shards have the given number of members. */
+    static void run(int members, boolean asReplicaSet, Consumer<Deployment> workload) {
         inTemporaryDirectory(directory -> {
             try (RealDeployment deployment = new RealDeployment(directory)) {
-                deployment.initiate(CONFIG, 1);
-                deployment.startRouters();
-                for (String shard : List.of("shard0", "shard1")) {
-                    deployment.initiate(shard, members);
-                    deployment.admin(
-                            deployment.routers().getFirst(),
-                            json(
-                                    "{addShard: '%s'}",
-                                    deployment.members(shard).getFirst().connectionString()));
+                if (asReplicaSet) {
+                    deployment.shardKind = MemberProcess.Kind.ALONE;
+                    deployment.initiate(FIRST_SHARD, members);
+                } else {
+                    deployment.assemble(members);
                 }
                 workload.accept(deployment);
             }
         });
+    }
+
+    private void assemble(int members) {
+        initiate(CONFIG, 1);
+        startRouters();
+        for (String shard : List.of(FIRST_SHARD, SECOND_SHARD)) {
+            initiate(shard, members);
+            admin(
+                    routers().getFirst(),
+                    json("{addShard: '%s'}", members(shard).getFirst().connectionString()));
+        }
+    }
+
+    @Override
+    public void startCluster() {
+        shardKind = MemberProcess.Kind.SHARD;
+        initiate(CONFIG, 1);
+        startRouters();
+        initiate(SECOND_SHARD, members(FIRST_SHARD).size());
     }
 
     static void inTemporaryDirectory(Consumer<Path> work) {
@@ -106,7 +123,7 @@ final class RealDeployment implements Deployment, AutoCloseable {
     }
 
     private MemberProcess start(String replicaSet, int member, int port) {
-        MemberProcess.Kind kind = replicaSet.equals(CONFIG) ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD;
+        MemberProcess.Kind kind = replicaSet.equals(CONFIG) ? MemberProcess.Kind.CONFIG : shardKind;
         return InProcess.start(kind, directoryOf(replicaSet, member), replicaSet, port, resources, 0, BALANCER);
     }
 

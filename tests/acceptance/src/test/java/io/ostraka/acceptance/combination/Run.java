@@ -1,6 +1,5 @@
 package io.ostraka.acceptance.combination;
 
-import static io.ostraka.acceptance.combination.Json.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.simulation.Deployment;
@@ -52,8 +51,7 @@ final class Run {
     /** Draws each step from those that apply to the state that the previous ones left. */
     static Outcome generate(Setup setup, Mutant mutant) {
         return new Run(setup).execute(mutant, run -> {
-            StepGenerator generator = new StepGenerator(setup.seed());
-            generator.opening().forEach(run::perform);
+            StepGenerator generator = run.open();
             for (int i = 0; i < setup.steps(); i++) {
                 run.perform(generator.next(run::applies));
             }
@@ -64,8 +62,7 @@ final class Run {
     /** Draws steps until each of the actions has run. Those of their commands that are {@code required} must have succeeded too. */
     static Outcome cover(Setup setup, List<Action> actions, Predicate<String> required) {
         return new Run(setup).execute(Mutant.NONE, run -> {
-            StepGenerator generator = new StepGenerator(setup.seed());
-            generator.opening().forEach(run::perform);
+            StepGenerator generator = run.open();
             for (List<Action> pending = run.pending(actions, required);
                     !pending.isEmpty();
                     pending = run.pending(actions, required)) {
@@ -83,6 +80,20 @@ final class Run {
             }
             run.perform(new Step(FinalState.ACTION, Slot.ALL.getFirst(), setup.seed()));
         });
+    }
+
+    /** Performs the first steps, which end with a cluster. Returns the generator for the others. */
+    private StepGenerator open() {
+        StepGenerator generator = new StepGenerator(setup.seed());
+        generator.opening().forEach(this::perform);
+        if (setup.startsAsReplicaSet()) {
+            for (int i = 0; i < setup.replicaSetSteps(); i++) {
+                perform(generator.toward(ReplicaSetStart.ACTIONS, this::applies));
+            }
+            perform(generator.toward(
+                    List.of(ReplicaSetStart.BECOME_SHARD), step -> step.action().equals(ReplicaSetStart.BECOME_SHARD)));
+        }
+        return generator;
     }
 
     private List<Action> pending(List<Action> actions, Predicate<String> required) {
@@ -112,9 +123,9 @@ final class Run {
         };
         try {
             if (setup.members() == 0) {
-                SimulatedDeployment.run(setup.seed(), mutant, onDeployment);
+                SimulatedDeployment.run(setup.seed(), mutant, setup.startsAsReplicaSet(), onDeployment);
             } else {
-                RealDeployment.run(setup.members(), onDeployment);
+                RealDeployment.run(setup.members(), setup.startsAsReplicaSet(), onDeployment);
             }
             return new Outcome(steps, transcript, Optional.empty());
         } catch (RuntimeException | AssertionError failure) {
@@ -129,9 +140,8 @@ final class Run {
         Deployment deployment = cluster.deployment();
         readers = new Readers(cluster, model);
         deployment.replicaSets().forEach(name -> deployment.members(name).forEach(cluster::configure));
-        cluster.query("admin", json("{balancerStop: 1}"));
-        if (setup.splitsEarly()) {
-            ChunkActions.setChunkSize(cluster, setup.scale().chunkMegabytes());
+        if (cluster.hasRouters()) {
+            cluster.configureBalancer();
         }
     }
 
@@ -140,7 +150,8 @@ final class Run {
     }
 
     private boolean applies(Step step) {
-        return step.action().applies().test(turn(step));
+        return (cluster.hasRouters() || ReplicaSetStart.allows(step.action()))
+                && step.action().applies().test(turn(step));
     }
 
     private void perform(Step step) {

@@ -10,8 +10,9 @@ import java.util.stream.Stream;
  *
  * @param members the members of each real shard, or 0 for the simulation
  * @param ingestsSmallRanges whether even the smallest range migrates as a table file
+ * @param replicaSetSteps the steps that are drawn for a replica set before it becomes the first shard, or 0 to start with a cluster
  */
-record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean ingestsSmallRanges) {
+record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean ingestsSmallRanges, int replicaSetSteps) {
     /**
      * Larger scales reach the mechanisms that have thresholds, such as sealing, splitting and size estimates.
      *
@@ -50,7 +51,17 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         Scale scale = size < 6 ? Scale.SMALL : size < 8 ? Scale.MEDIUM : Scale.LARGE;
         List<Cleanup> cleanups = List.of(
                 new Cleanup(0, 300), new Cleanup(0, 0), new Cleanup(-1, 1), new Cleanup(members == 0 ? 40 : 1, 30));
-        return new Setup(seed, members, scale, cleanups.get(random.nextInt(cleanups.size())), random.nextInt(4) > 0);
+        return new Setup(
+                seed,
+                members,
+                scale,
+                cleanups.get(random.nextInt(cleanups.size())),
+                random.nextInt(4) > 0,
+                random.nextInt(4) == 0 ? 1 + random.nextInt(Math.ceilDiv(scale.steps(), 4)) : 0);
+    }
+
+    boolean startsAsReplicaSet() {
+        return replicaSetSteps > 0;
     }
 
     /** Whether the scale's chunk size applies from the start. Otherwise chunks stay whole until the end lowers it. */

@@ -61,7 +61,7 @@ final class ShapeActions {
         command.putAll(json(kind.options));
         turn.cluster().change(turn.database(), command);
         turn.model().create(turn.slot(), kind);
-        if (turn.random().nextInt(3) == 0) {
+        if (turn.cluster().hasRouters() && turn.random().nextInt(3) == 0) {
             KeyActions.shard(turn);
         }
         WriteActions.insert(turn, scale.batch());

@@ -2,6 +2,9 @@ package io.ostraka.acceptance.combination;
 
 import static io.ostraka.acceptance.combination.Json.json;
 
+import io.ostraka.acceptance.simulation.Deployment;
+import io.ostraka.command.watch.ResumeToken;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
@@ -43,8 +46,18 @@ final class StreamConsumer {
     /** Returns the last {@code postBatchResumeToken} in the form of {@link #tokenOf}, or an empty string. */
     String token() {
         return position.get("resumeAfter") instanceof BsonDocument token
-                ? token.getString("_data").getValue()
+                ? comparable(token).getString("_data").getValue()
                 : "";
+    }
+
+    /** A router adds the shard's name to the tokens of the replica set's events. Returns the replica set's own form. */
+    private BsonDocument comparable(BsonDocument original) {
+        ResumeToken token = ResumeToken.of(RawDocument.of(original));
+        return token.shard().equals(Deployment.FIRST_SHARD) && cluster.precedesRouters(token.time())
+                ? new ResumeToken(token.time(), token.step(), "", token.row(), token.kind(), token.fragment())
+                        .toRaw()
+                        .toBson()
+                : original;
     }
 
     /** Opens a cursor, and delivers its first batch. Returns whether that had events. */
@@ -123,7 +136,7 @@ final class StreamConsumer {
     private boolean deliver(Cursor current) {
         List<BsonDocument> events = List.copyOf(current.documents());
         current.documents().clear();
-        events.forEach(listener);
+        events.forEach(event -> listener.accept(event.append("_id", comparable(event.getDocument("_id")))));
         position = new BsonDocument(
                 "resumeAfter", current.field("postBatchResumeToken").orElseThrow());
         return !events.isEmpty();

@@ -8,6 +8,7 @@ import static io.ostraka.acceptance.combination.Json.json;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.acceptance.simulation.Deployment;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -180,7 +181,8 @@ final class WriteActions {
         BsonDocument stats = cluster.query(turn.database(), json("{collStats: '%s'}", turn.name()));
         BsonDocument document = turn.model().newDocument(turn.random());
         BsonDocument command = json("{applyOps: [{op: 'i', ns: '%s', o: %s}]}", turn.slot(), document);
-        if (cluster.attempt(cluster.primary(stats.getDocument("shards").getFirstKey()), "admin", command)) {
+        String shard = cluster.hasRouters() ? stats.getDocument("shards").getFirstKey() : Deployment.FIRST_SHARD;
+        if (cluster.attempt(cluster.primary(shard), "admin", command)) {
             turn.collection().put(document);
         }
     }

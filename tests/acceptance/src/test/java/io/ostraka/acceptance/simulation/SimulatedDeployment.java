@@ -19,13 +19,16 @@ public final class SimulatedDeployment implements Deployment {
     private final World world;
     private final Transport network;
 
-    private SimulatedDeployment(World world, Transport network) {
+    private boolean hasCluster;
+
+    private SimulatedDeployment(World world, Transport network, boolean hasCluster) {
+        this.hasCluster = hasCluster;
         this.network = network;
         this.world = world;
     }
 
     /** Runs a workload on a thread of a new world. */
-    public static void run(long seed, Mutant mutant, Consumer<Deployment> workload) {
+    public static void run(long seed, Mutant mutant, boolean asReplicaSet, Consumer<Deployment> workload) {
         Random random = new Random(seed);
         Scheduler scheduler = new Scheduler(random.nextLong());
         LossyNetwork network = new LossyNetwork(scheduler, random.nextLong(), 0, 0);
@@ -33,8 +36,15 @@ public final class SimulatedDeployment implements Deployment {
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
                 try (World world = new World(
-                        scheduler, random, network, folder.path(), resources, mutant, REPLICA_SETS.size() - 1)) {
-                    workload.accept(new SimulatedDeployment(world, network));
+                        scheduler,
+                        random,
+                        network,
+                        folder.path(),
+                        resources,
+                        mutant,
+                        REPLICA_SETS.size() - 1,
+                        asReplicaSet ? MemberProcess.Kind.ALONE : MemberProcess.Kind.SHARD)) {
+                    workload.accept(new SimulatedDeployment(world, network, !asReplicaSet));
                 }
             });
         }
@@ -57,12 +67,12 @@ public final class SimulatedDeployment implements Deployment {
 
     @Override
     public List<String> routers() {
-        return world.routers();
+        return hasCluster ? world.routers() : List.of();
     }
 
     @Override
     public List<String> replicaSets() {
-        return REPLICA_SETS;
+        return hasCluster ? REPLICA_SETS : List.of(FIRST_SHARD);
     }
 
     @Override
@@ -78,6 +88,12 @@ public final class SimulatedDeployment implements Deployment {
     @Override
     public void restartRouter(int router) {
         world.restartRouter(router);
+    }
+
+    @Override
+    public void startCluster() {
+        world.configureFirstShard();
+        hasCluster = true;
     }
 
     @Override

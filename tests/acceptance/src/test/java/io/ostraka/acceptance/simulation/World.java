@@ -69,6 +69,7 @@ final class World implements AutoCloseable {
     /** The second one learns of what went through the first when it is told that it is late. */
     private final List<RouterProcess> routers = new ArrayList<>();
 
+    private MemberProcess.Kind firstShardKind;
     private int clients;
     private final AtomicInteger ports = new AtomicInteger();
 
@@ -80,6 +81,20 @@ final class World implements AutoCloseable {
             StorageResources resources,
             Mutant mutant,
             int shards) {
+        this(scheduler, random, network, folder, resources, mutant, shards, MemberProcess.Kind.SHARD);
+    }
+
+    /** If the first shard starts as a plain replica set, no shard is added to the cluster. */
+    World(
+            Scheduler scheduler,
+            Random random,
+            LossyNetwork network,
+            Path folder,
+            StorageResources resources,
+            Mutant mutant,
+            int shards,
+            MemberProcess.Kind firstShardKind) {
+        this.firstShardKind = firstShardKind;
         this.scheduler = scheduler;
         story = new Story(scheduler);
         this.network = network;
@@ -108,8 +123,10 @@ final class World implements AutoCloseable {
         client = new ClusterClient(new ClusterClient.Parts(
                 network, ProcessSettings.OPEN_KEY, new HybridClock(scheduler), scheduler, ids, CLIENT));
         for (MemberProcess shard : members.subList(1, members.size())) {
-            BsonDocument unused = client().untilKnown(
-                            "admin", new BsonDocument("addShard", new BsonString(shard.connectionString())));
+            if (firstShardKind == MemberProcess.Kind.SHARD) {
+                var _ = client().untilKnown(
+                                "admin", new BsonDocument("addShard", new BsonString(shard.connectionString())));
+            }
             // The default depends on the machine, so a seed would not replay on another one.
             var _ = new Client(client, shard.address(), scheduler, ids)
                     .untilKnown("admin", BsonDocument.parse("{setParameter: 1, maxConcurrentMigrations: 4}"));
@@ -142,7 +159,7 @@ final class World implements AutoCloseable {
         return MemberProcess.start(
                 settings(port),
                 new MemberProcess.Settings(
-                        index == 0 ? MemberProcess.Kind.CONFIG : MemberProcess.Kind.SHARD,
+                        index == 0 ? MemberProcess.Kind.CONFIG : index == 1 ? firstShardKind : MemberProcess.Kind.SHARD,
                         folder.resolve(name),
                         name,
                         false,
@@ -170,6 +187,11 @@ final class World implements AutoCloseable {
     void restartMember(int index) {
         members.get(index).close();
         members.set(index, startMember(index, index + 1));
+    }
+
+    /** Makes the first replica set's next restart one with {@code --shardsvr}. */
+    void configureFirstShard() {
+        firstShardKind = MemberProcess.Kind.SHARD;
     }
 
     /** Starts another router and returns a client of it. */
