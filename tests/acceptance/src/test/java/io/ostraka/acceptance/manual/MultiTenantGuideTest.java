@@ -9,14 +9,13 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.regex.Pattern;
-import java.util.stream.Collectors;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shell blocks of the multi-tenant guide. Linux namespaces keep its ports private and end its servers. */
+/** Runs the shell blocks of the multi-tenant guide, and goes back once on the way. Linux namespaces keep its ports private and end its servers. */
 @Tag("long")
 @Timeout(600)
 class MultiTenantGuideTest {
@@ -35,8 +34,11 @@ class MultiTenantGuideTest {
                         .waitFor()
                 == 0);
         String page = Files.readString(Path.of("../../docs/guides/multi-tenant.md"));
+        String path = page.substring(0, page.indexOf("## 5."))
+                + page.substring(page.indexOf("## Go back"))
+                + page.substring(page.indexOf("## 3."), page.indexOf("## Go back"));
         List<String> command = new ArrayList<>(List.of(ISOLATED.split(" ", -1)));
-        command.addAll(List.of("bash", "-ec", PRELUDE + blocks(page, "sh"), "guide"));
+        command.addAll(List.of("bash", "-ec", PRELUDE + String.join("", blocks(path, "sh")), "guide"));
         command.addAll(ChildProcess.command(ChildProcess.classPath(), "io.ostraka.server.cli.Main"));
         Path log = directory.resolve("guide-output.txt");
         ProcessBuilder builder = new ProcessBuilder(command)
@@ -50,17 +52,18 @@ class MultiTenantGuideTest {
             int status = shell.waitFor();
             String output = Files.readString(log);
             assertThat(status).as("%s", output).isZero();
-            assertThat(output).contains("The best key is {tenant: 1, _id: 1}", "Shard west", blocks(page, "text"));
+            assertThat(output).contains("The best key is {tenant: 1, _id: 1}", "Shard west", "app 127.0.0.1 desk.tickets");
+            assertThat(output).containsSubsequence(blocks(path, "text"));
         } finally {
             shell.destroyForcibly().waitFor();
         }
     }
 
-    private static String blocks(String page, String language) {
+    private static List<String> blocks(String page, String language) {
         return Pattern.compile("```" + language + "\n(.*?)```", Pattern.DOTALL)
                 .matcher(page)
                 .results()
                 .map(block -> block.group(1))
-                .collect(Collectors.joining());
+                .toList();
     }
 }
