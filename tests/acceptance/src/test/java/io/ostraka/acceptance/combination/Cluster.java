@@ -48,12 +48,26 @@ final class Cluster implements AutoCloseable {
     private volatile List<String> routers;
     private long lastReplicaSetTime;
 
+    /** Its application name lets it read and maintain members while the shards reject other direct clients. */
     Cluster(Deployment deployment, Setup setup, Transcript transcript) {
+        this(
+                deployment,
+                setup,
+                transcript,
+                Optional.of("directShardOperations").filter(_ -> setup.rejectsDirectAccess()));
+    }
+
+    private Cluster(Deployment deployment, Setup setup, Transcript transcript, Optional<String> application) {
         this.deployment = deployment;
         this.setup = setup;
         this.transcript = transcript;
-        connections = new Connections(deployment);
+        connections = new Connections(deployment, application);
         routers = deployment.routers();
+    }
+
+    /** Returns another client that has no application name. The caller closes it. */
+    Cluster asOrdinaryClient() {
+        return new Cluster(deployment, setup, transcript, Optional.empty());
     }
 
     Deployment deployment() {
@@ -89,8 +103,12 @@ final class Cluster implements AutoCloseable {
         return time <= lastReplicaSetTime;
     }
 
-    void configureBalancer() {
+    /** Applies the setup's cluster-wide settings. */
+    void configureSharding() {
         query("admin", json("{balancerStop: 1}"));
+        if (setup.rejectsDirectAccess()) {
+            admin(json("{setClusterParameter: {directShardAccess: {reject: true}}}"));
+        }
         if (setup.splitsEarly()) {
             ChunkActions.setChunkSize(this, setup.scale().chunkMegabytes());
         }

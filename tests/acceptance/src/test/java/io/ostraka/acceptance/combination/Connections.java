@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Deque;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.atomic.AtomicReference;
@@ -32,11 +33,17 @@ final class Connections implements AutoCloseable {
     private static final int BODY_OFFSET = 21;
 
     private final Deployment deployment;
+    private final Optional<String> application;
     private final Map<String, Deque<Link>> idle = new ConcurrentHashMap<>();
     private final AtomicReference<BsonDocument> clusterTime = new AtomicReference<>();
 
     Connections(Deployment deployment) {
+        this(deployment, Optional.empty());
+    }
+
+    Connections(Deployment deployment, Optional<String> application) {
         this.deployment = deployment;
+        this.application = application;
     }
 
     /** Returns the reply, or throws its error as a {@code CommandException}. */
@@ -81,20 +88,35 @@ final class Connections implements AutoCloseable {
         Link pooled = pool.poll();
         Link link = pooled != null ? pooled : deployment.network().connect(address, TIMEOUT);
         try {
-            link.send(request);
-            if (!link.arrives(TIMEOUT.toNanos())) {
-                throw new IllegalStateException(address + " did not reply within " + TIMEOUT);
+            if (pooled == null && application.isPresent()) {
+                var _ = exchange(address, link, handshake(application.get()));
             }
-            byte[] reply = link.receive();
-            if (reply == null) {
-                throw new EOFException();
-            }
+            byte[] reply = exchange(address, link, request);
             pool.push(link);
             return reply;
         } catch (IOException | RuntimeException e) {
             link.close();
             throw e;
         }
+    }
+
+    private static byte[] handshake(String application) {
+        return frame(RawDocument.of(Json.json(
+                        "{hello: 1, $db: 'admin', client: {application: {name: '%s'}, driver: {name: 'test', version: '1'}, os: {type: 'any'}}}",
+                        application))
+                .toByteArray());
+    }
+
+    private static byte[] exchange(String address, Link link, byte[] request) throws IOException {
+        link.send(request);
+        if (!link.arrives(TIMEOUT.toNanos())) {
+            throw new IllegalStateException(address + " did not reply within " + TIMEOUT);
+        }
+        byte[] reply = link.receive();
+        if (reply == null) {
+            throw new EOFException();
+        }
+        return reply;
     }
 
     /** Closes the idle connections. Later commands open new ones. */

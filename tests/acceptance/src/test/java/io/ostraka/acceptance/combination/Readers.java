@@ -54,6 +54,9 @@ final class Readers {
             if (random.nextInt(Slot.ALL.size()) == 0) {
                 readers.add(() -> past.start(turn));
             }
+            if (cluster.hasRouters() && cluster.setup().rejectsDirectAccess()) {
+                readers.add(() -> checkForgottenClient(turn, turn.pick(shards)));
+            }
             for (int member = 0; member < cluster.setup().members(); member++) {
                 int position = member;
                 readers.add(() -> checkMembers(turn, shards, position));
@@ -75,6 +78,20 @@ final class Readers {
                 new Turn(cluster, model, turn.slot(), new Random(turn.random().nextLong()));
         if (!readers.check(own)) {
             streams.put(turn.slot(), new StreamReaders(turn));
+        }
+    }
+
+    /** A client that still uses a shard's address gets the whole collection or an error. */
+    private void checkForgottenClient(Turn turn, String shard) {
+        try (Cluster client = cluster.asOrdinaryClient()) {
+            Documents.assertSame(
+                    "A direct client of " + shard + " for " + turn.slot(),
+                    client.read(cluster.primary(shard), turn.database(), Selection.ALL.find(turn.name())),
+                    turn.collection().copy());
+        } catch (CommandException error) {
+            if (error.code() != ErrorCode.UNAUTHORIZED) {
+                throw error;
+            }
         }
     }
 

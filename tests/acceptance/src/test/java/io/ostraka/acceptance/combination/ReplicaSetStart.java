@@ -39,7 +39,7 @@ final class ReplicaSetStart {
         deployment.replicaSets().forEach(name -> deployment.members(name).forEach(cluster::configure));
         cluster.switchToRouters();
         TopologyActions.addShard(cluster, Deployment.FIRST_SHARD);
-        cluster.configureBalancer();
+        cluster.configureSharding();
         for (String name : TopologyActions.absent(cluster)) {
             if (!name.equals(Deployment.CONFIG) && turn.random().nextInt(4) > 0) {
                 TopologyActions.addShard(cluster, name);

@@ -141,7 +141,7 @@ final class Run {
         readers = new Readers(cluster, model);
         deployment.replicaSets().forEach(name -> deployment.members(name).forEach(cluster::configure));
         if (cluster.hasRouters()) {
-            cluster.configureBalancer();
+            cluster.configureSharding();
         }
     }
 

@@ -69,6 +69,11 @@ record Setup(long seed, int members, Scale scale, Cleanup cleanup, boolean inges
         return randomOf(seed + 1).nextInt(3) == 0;
     }
 
+    /** Whether the cluster parameter {@code directShardAccess} rejects clients without a router. */
+    boolean rejectsDirectAccess() {
+        return seed % 3 == 1;
+    }
+
     /** Returns the number of drawn steps. Reading every member makes a real step several times slower. */
     int steps() {
         return members > 1 ? Math.ceilDiv(scale.steps(), 2) : scale.steps();

@@ -52,7 +52,8 @@ class MultiTenantGuideTest {
             int status = shell.waitFor();
             String output = Files.readString(log);
             assertThat(status).as("%s", output).isZero();
-            assertThat(output).contains("The best key is {tenant: 1, _id: 1}", "Shard west", "app 127.0.0.1 desk.tickets");
+            assertThat(output)
+                    .contains("The best key is {tenant: 1, _id: 1}", "Shard west", "app 127.0.0.1 desk.tickets");
             assertThat(output).containsSubsequence(blocks(path, "text"));
         } finally {
             shell.destroyForcibly().waitFor();

@@ -2,8 +2,10 @@ package io.ostraka.acceptance.security;
 
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.server.process.MemberProcess;
 import java.nio.file.Path;
@@ -49,6 +51,7 @@ class ReplicaSetToClusterTest {
                 MongoClient routed = processes.client(router, "desk");
                 writer.switchTo(routed);
                 running.switchTo(routed);
+                rejectDirectAccess(admin, direct);
                 spread(processes, admin, () -> {
                     writer.awaitWrites();
                     running.readThrough(writer.changes());
@@ -58,6 +61,7 @@ class ReplicaSetToClusterTest {
                 assertThat(TicketWriter.tickets(routed).find().into(new ArrayList<>()))
                         .containsExactlyInAnyOrderElementsOf(expected);
                 assertThat(admin.owners("desk.tickets")).containsExactly("east", "north", "west");
+                assertRejected(admin, direct);
                 stopped.switchTo(routed);
                 for (TicketWatcher watcher : List.of(running, stopped, new TicketWatcher(routed, start))) {
                     watcher.readThrough(writer.changes());
@@ -72,6 +76,31 @@ class ReplicaSetToClusterTest {
         MongoClient root = processes.client(replicaSet, "root");
         new Admin(root).run("{createRole: 'app', privileges: [], roles: [{role: 'readWrite', db: 'desk'}]}");
         AccessCluster.createUser(root, "desk", "['app']");
+    }
+
+    /** A forgotten client is listed, and works until data moves. */
+    private static void rejectDirectAccess(Admin admin, MongoClient forgotten) {
+        assertThat(directRequests(admin, "writes")).isPositive();
+        admin.run("{setClusterParameter: {directShardAccess: {reject: true}}}");
+        long reads = directRequests(admin, "reads");
+        assertThat(TicketWriter.tickets(forgotten).countDocuments()).isPositive();
+        assertThat(directRequests(admin, "reads")).isEqualTo(reads + 1);
+        assertThat(directRequests(admin, "rejected")).isZero();
+    }
+
+    private static void assertRejected(Admin admin, MongoClient forgotten) {
+        MongoCollection<Document> tickets = TicketWriter.tickets(forgotten);
+        assertThatThrownBy(tickets::countDocuments).hasMessageContaining("router");
+        assertThatThrownBy(() -> tickets.insertOne(new Document("tenant", 0))).hasMessageContaining("router");
+        assertThat(directRequests(admin, "rejected")).isEqualTo(2);
+    }
+
+    /** Returns one of the application's counters, summed over the members. */
+    private static long directRequests(Admin admin, String counter) {
+        return admin.run("{listDirectShardClients: 1}").getList("clients", Document.class).stream()
+                .filter(client -> client.getString("appName").equals("desk"))
+                .mapToLong(client -> client.getLong(counter))
+                .sum();
     }
 
     /** Shards the collection, and moves a third of the tenants to each of two new shards. */
