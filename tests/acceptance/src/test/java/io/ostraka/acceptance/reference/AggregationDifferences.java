@@ -22,7 +22,7 @@ import org.bson.BsonDouble;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 
-/** Recognizes the differences in aggregation that docs/reference/differences.md describes. */
+/** Recognizes the differences in aggregation that docs/reference/differences-in-detail.md describes. */
 final class AggregationDifferences {
     private static final Pattern INEXACT =
             operators("a?(sin|cos|tan)h?|atan2|exp|ln|log|log10|pow|stdDev(Pop|Samp)|covariance(Pop|Samp)");

@@ -29,7 +29,7 @@ interface Family {
         return server.drain(command);
     }
 
-    /** Returns the subject in docs/reference/differences.md that explains this difference, if it is intentional. */
+    /** Returns the subject in docs/reference/differences-in-detail.md that explains this difference, if it is intentional. */
     default Optional<String> intentional(Difference difference) {
         return Optional.empty();
     }

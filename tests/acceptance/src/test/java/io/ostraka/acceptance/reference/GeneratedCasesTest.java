@@ -81,7 +81,7 @@ class GeneratedCasesTest {
                 .isLessThanOrEqualTo(report.total(CASES) / 100);
         subjects.removeAll(DocumentedDifferences.subjects());
         assertThat(subjects)
-                .as("subjects missing from docs/reference/differences.md")
+                .as("subjects missing from docs/reference/differences-in-detail.md")
                 .isEmpty();
     }
 

@@ -105,7 +105,8 @@ final class TransactionFamily implements Family {
         BsonInt64 txnNumber = new BsonInt64(number.incrementAndGet());
         BsonArray replies = new BsonArray();
         for (BsonValue value : command.getArray("statements", new BsonArray())) {
-            // MongoDB still runs statements on other shards after a write error; see docs/reference/differences.md.
+            // MongoDB still runs statements on other shards after a write error; see
+            // docs/reference/differences-in-detail.md.
             if (!replies.isEmpty()
                     && replies.getLast().asDocument().containsKey("writeErrors")
                     && !value.asDocument().containsKey("$db")) {
@@ -120,7 +121,7 @@ final class TransactionFamily implements Family {
                     replies.isEmpty() ? statement.append("startTransaction", BsonBoolean.TRUE) : statement);
             reply.getArray("writeErrors", new BsonArray())
                     .forEach(error -> error.asDocument().keySet().retainAll(Set.of("index", "code")));
-            // mongos adds this field to some removes that match nothing; see docs/reference/differences.md.
+            // mongos adds this field to some removes that match nothing; see docs/reference/differences-in-detail.md.
             if (statement.containsKey("remove")) {
                 reply.getDocument("lastErrorObject", new BsonDocument()).remove("updatedExisting", BsonBoolean.FALSE);
             }

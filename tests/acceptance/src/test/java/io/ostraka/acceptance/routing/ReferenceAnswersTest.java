@@ -56,7 +56,7 @@ class ReferenceAnswersTest {
                 .isZero();
     }
 
-    /** Returns the subject in differences.md that explains why only MongoDB rejects a combination. */
+    /** Returns the subject in differences-in-detail.md that explains why only MongoDB rejects a combination. */
     private static Optional<String> subject(Combination combination, Outcome mongodb) {
         Command command = combination.command();
         List<Integer> errors = mongodb.errors();

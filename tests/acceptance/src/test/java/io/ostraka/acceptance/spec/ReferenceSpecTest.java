@@ -60,7 +60,7 @@ class ReferenceSpecTest {
         SpecPage.all().forEach(page -> subjects.addAll(page.differences().values()));
         subjects.removeAll(DocumentedDifferences.subjects());
         assertThat(subjects)
-                .as("subjects missing from docs/reference/differences.md")
+                .as("subjects missing from docs/reference/differences-in-detail.md")
                 .isEmpty();
     }
 }

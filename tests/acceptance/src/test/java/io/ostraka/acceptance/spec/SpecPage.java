@@ -22,7 +22,7 @@ import org.bson.BsonDocument;
  * @param name the file's, without its ending
  * @param covers the table entries it is about
  * @param shapes where it runs
- * @param differences subjects in docs/reference/differences.md by the line of the case they explain; line 0 is the whole file
+ * @param differences subjects in docs/reference/differences-in-detail.md by the line of the case they explain; line 0 is the whole file
  */
 record SpecPage(
         String name, TreeSet<String> covers, Shapes shapes, List<Step> steps, Map<Integer, String> differences) {

@@ -17,7 +17,7 @@
  *   { _id: 1 }
  * fails BadValue                or: the code name of its error, in the reply or its first write error
  * pending 12                    before a when: a gap, with its issue; the build fails when it begins to pass
- * differs Views                 before a when or a table row: MongoDB differs, see this subject in docs/reference/differences.md
+ * differs Views                 before a when or a table row: MongoDB differs, see this subject in docs/reference/differences-in-detail.md
  * all-differ setShardKey        the whole file is about such a subject and does not run against MongoDB
  * </pre>
  *
