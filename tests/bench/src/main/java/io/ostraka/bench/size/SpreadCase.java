@@ -19,6 +19,9 @@ final class SpreadCase {
     private static final String RESHARD = "{reshardCollection: '" + NAMESPACE + "', key: {_id: 'hashed'}";
     private static final int PROGRESS_SAMPLES = 12;
 
+    /** By this time the shards have begun to free the space of orphans and of the dry run, which is not the resharding's work. */
+    private static final long RECLAIM_MILLIS = 35_000;
+
     private record Cost(double seconds, double cpuSeconds) {}
 
     private final ShardedCluster cluster;
@@ -52,7 +55,10 @@ final class SpreadCase {
             fill();
         }
         if (cluster.settings.methods().contains("reshard") && !cluster.isMongodb()) {
+            SizeBench.await(() -> cluster.rangeDeletions() == 0);
             SizeBench.print("    %.2f of the load's CPU time", reshard().cpuSeconds / load.cpuSeconds);
+            events.dropIndex("user_1");
+            var _ = measure("Build one index again", () -> events.createIndex(Indexes.ascending("user")));
         }
         Check.that(events.countDocuments(Filters.gte("status", 0)) == count, "every event is kept");
         SizeBench.print("  Peak resident MB of each member: %s", cluster.peakResidentMegabytes());
@@ -77,6 +83,7 @@ final class SpreadCase {
     private Cost reshard() throws IOException {
         Document estimate = cluster.router.admin(RESHARD + ", dryRun: true}");
         SizeBench.print("  Dry run: %s", estimate.toJson());
+        SizeBench.pause(RECLAIM_MILLIS);
         cluster.awaitIdle();
         long[] before = cluster.diskBytes();
         long[] peak = before.clone();
