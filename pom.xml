@@ -17,6 +17,7 @@
   </licenses>
 
   <modules>
+    <module>tests/support</module>
     <module>layers/core</module>
     <module>layers/query</module>
     <module>layers/script</module>
@@ -81,7 +82,11 @@
     <palantir.version>2.103.0</palantir.version>
     <!-- The libraries that only backup, restore and undo load. -->
     <backup.groups>software.amazon.awssdk,org.reactivestreams,com.google.crypto.tink</backup.groups>
-    <!-- -Dquick leaves out the checks of style and licence, for the loop between edit and test. -->
+    <!-- The linters need Bash, and ./ostraka test runs them beside the tests instead. -->
+    <lint.skip>false</lint.skip>
+    <checks.all>false</checks.all>
+    <!-- The coverage profile puts JaCoCo's agent here. -->
+    <test.agent></test.agent>
     <test.memory>-Xmx1g</test.memory>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <test.jit>1</test.jit>
@@ -147,6 +152,7 @@
           <version>3.5.1</version>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.6.4</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.15.0</version>
@@ -164,7 +170,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.5.4</version>
           <configuration>
-            <argLine>${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{test.agent} ${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
             <systemPropertyVariables><ostraka.checked>true</ostraka.checked></systemPropertyVariables>
             <runOrder>${test.order}</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -273,10 +279,59 @@
         </configuration>
         <executions><execution><phase>verify</phase><goals><goal>flatten</goal></goals></execution></executions>
       </plugin>
+      <plugin>
+        <groupId>org.codehaus.mojo</groupId>
+        <artifactId>exec-maven-plugin</artifactId>
+        <inherited>false</inherited>
+        <executions>
+          <execution>
+            <id>skipped-checks</id>
+            <phase>verify</phase>
+            <goals><goal>exec</goal></goals>
+            <configuration>
+              <skip>${lint.skip}</skip>
+              <executable>bash</executable>
+              <arguments><argument>build-support/lint/notice.sh</argument></arguments>
+              <environmentVariables>
+                <ALL_CHECKS>${checks.all}</ALL_CHECKS>
+                <PROJECTS>:${session.projects}</PROJECTS>
+              </environmentVariables>
+            </configuration>
+          </execution>
+        </executions>
+      </plugin>
     </plugins>
   </build>
 
   <profiles>
+    <profile>
+      <!-- Active in each module that has tests. -->
+      <id>tests</id>
+      <activation><file><exists>src/test/java</exists></file></activation>
+      <dependencies>
+        <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-test-support</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+      </dependencies>
+    </profile>
+    <profile>
+      <!-- Writes a report for all modules to target/coverage. -->
+      <id>coverage</id>
+      <modules><module>tests/coverage</module></modules>
+      <build>
+        <plugins>
+          <plugin>
+            <groupId>org.jacoco</groupId>
+            <artifactId>jacoco-maven-plugin</artifactId>
+            <version>0.8.16</version>
+            <executions>
+              <execution>
+                <goals><goal>prepare-agent</goal></goals>
+                <configuration><propertyName>test.agent</propertyName><includes><include>io.ostraka.*</include></includes></configuration>
+              </execution>
+            </executions>
+          </plugin>
+        </plugins>
+      </build>
+    </profile>
     <profile>
       <!-- ./ostraka install: attaches sources and Javadoc. -->
       <id>release</id>
@@ -322,6 +377,7 @@
       <!-- Everything ./ostraka test asks for beyond compiling and testing; -Dquick switches it off between edits. -->
       <id>checks</id>
       <activation><property><name>!quick</name></property></activation>
+      <properties><checks.all>true</checks.all></properties>
       <build>
         <plugins>
           <plugin><artifactId>maven-enforcer-plugin</artifactId></plugin>

@@ -8,10 +8,10 @@ fail() { printf 'ostraka: %s\n' "$1" >&2; exit 1; }
 
 # Runs Maven without tests. Prints a line per module, and errors. Some Maven builds emit colour codes even in batch mode.
 maven() {
-  local line commit mvn=${OSTRAKA_MAVEN:-mvn}
-  command -v "$mvn" >/dev/null || fail "Maven not found. Install Maven 3.8.7 or newer (package 'maven') so that 'mvn' is on the PATH."
+  local line commit mvn
+  mvn=$(bash build-support/maven.sh)
   commit=$([ -e .git ] && git rev-parse HEAD 2>/dev/null) || commit=unknown
-  "$mvn" -B -ntp -Dquick -Dmaven.test.skip -Dostraka.git="$commit" -am "$@" </dev/null 2>&1 | while IFS= read -r line; do
+  "$mvn" -B -ntp -Dquick -Dlint.skip -Dmaven.test.skip -Dostraka.git="$commit" -am "$@" </dev/null 2>&1 | while IFS= read -r line; do
     line=${line//$'\e[0m'/}
     case $line in
       '[INFO] Building ostraka-'*) set -- $line; printf 'ostraka: %s %s\n' "${line##* }" "$3" ;;

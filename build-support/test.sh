@@ -1,90 +1,143 @@
 #!/usr/bin/env bash
-# ./ostraka test [--long [--part N] [--allow-skipped] | --reference DIR] [maven arguments]
-# Runs a suite, then prints its time by group. See docs/contributing/testing.md.
+# ./ostraka test: runs a suite or one test. See docs/contributing/testing.md.
 set -uo pipefail
 cd "$(dirname "$0")/.." || exit
 
+help() {
+  cat <<'END'
+Usage: ostraka test [NAME] [OPTION ...] [MAVEN ARGUMENT ...]
+
+Without arguments, runs the default suite and all code checks.
+
+  NAME             Run one test of any suite: CLASS or CLASS#METHOD. Commas separate several, and * matches any text.
+  --seed N         Give random tests this seed
+  --repeat N       Run N times, or until the first failure
+  --modules        Run only the tests that need no cluster
+  --coverage       Write a coverage report to target/coverage
+  --long           Run the long suite too, and the larger sizes of the default tests
+  --part N         With --long: run only this part of the long suite
+  --allow-skipped  With --long: pass even if a test lacks a component
+  --reference DIR  Run the comparisons with the mongod and mongos in DIR
+END
+}
+
 usage() { echo "ostraka: $1" >&2; exit 2; }
 
-# Maven arguments may select modules, and the linter needs all of them.
-case "$*" in "" | --long | "--long --allow-skipped") lint=true ;; *) lint=false ;; esac
+name='' seed='' repeat=1 part='' reference=''
+long=false modules=false coverage=false allow_skipped=false
+extra=()
+while [ $# -gt 0 ]; do
+  case $1 in
+    -h | --help) help; exit ;;
+    --seed=* | --repeat=* | --part=* | --reference=*) set -- "${1%%=*}" "${1#*=}" "${@:2}"; continue ;;
+    --seed) seed=${2:-}; [[ $seed =~ ^-?[0-9]{1,19}$ && $((10#${seed#-})) = "${seed#-}" ]] || usage "--seed needs a 64-bit integer."; shift ;;
+    --repeat) repeat=${2:-}; [[ $repeat =~ ^[1-9][0-9]*$ ]] || usage "--repeat needs a positive integer."; shift ;;
+    --part) part=${2:-}; [ -n "$part" ] || usage "--part needs the number of a part in build-support/long-parts.txt."; shift ;;
+    --reference)
+      reference=${2:-}
+      [[ $reference = /* ]] || reference=$OLDPWD/$reference
+      [ -x "$reference/mongod" ] && [ -x "$reference/mongos" ] || usage "--reference needs the directory that holds MongoDB's mongod and mongos."
+      shift ;;
+    --long) long=true ;;
+    --modules) modules=true ;;
+    --coverage) coverage=true ;;
+    --allow-skipped) allow_skipped=true ;;
+    -*) extra+=("$1") ;;
+    # Maven's goals are in lower case, and the values of its options follow a Maven argument.
+    *[[:upper:]]*) if [ ${#extra[@]} = 0 ]; then name=${name:+$name,}$1; else extra+=("$1"); fi ;;
+    *) extra+=("$1") ;;
+  esac
+  shift
+done
 
-excluded=long,reference
-allow_skipped=true
-budgets=false
-case "${1:-}" in
-  --long)
-    shift
-    excluded=reference
-    allow_skipped=false
-    selection=(-Pbench -Pecosystem -Dtest.jit=4)
-    while :; do
-      case "${1:-}" in
-        --allow-skipped) allow_skipped=true; shift ;;
-        --part)
-          mkdir -p target
-          classes=$PWD/target/long-part.txt
-          bash build-support/long-part.sh "${2:-}" > "$classes" || exit
-          [ -s "$classes" ] || usage "--part needs the number of a part in build-support/long-parts.txt."
-          # The default suite runs the code checks. In a part, the optimizing compiler costs more than it saves.
-          selection=(-Dquick -Dostraka.part="$2" -Dsurefire.includesFile="$classes")
-          if grep -q /bench/ "$classes"; then selection+=(-Pbench); fi
-          if grep -q /ecosystem/ "$classes"; then selection+=(-Pecosystem); fi
-          shift 2 ;;
-        *) break ;;
-      esac
-    done
-    set -- -T2 -Dtest.forks=2 -Dostraka.long=true "${selection[@]}" "$@" ;;
-  --part | --allow-skipped) usage "$1 must follow --long." ;;
-  --reference)
-    reference=${2:-}
-    [[ $reference = /* ]] || reference=$OLDPWD/$reference
-    if [ $# -lt 2 ] || [ ! -x "$reference/mongod" ] || [ ! -x "$reference/mongos" ]; then
-      usage "--reference needs the directory that holds MongoDB's mongod and mongos."
-    fi
-    shift 2
-    excluded=none
-    allow_skipped=false
-    # These tests run serially, because they share MongoDB deployments.
-    set -- -Dtest.groups=reference -Dtest.jit=4 -Dostraka.reference="$reference" "$@" ;;
-  *) budgets=true; set -- -T2 -Dtest.forks=3 -Dsurefire.timeout=2400 "$@" ;;
-esac
+[ "$long" = true ] || [ -z "$part" ] || usage "--part needs --long."
+[ "$modules" = false ] || [ -z "$name$part$reference" ] || usage "--modules cannot be combined with a test's name, --part or --reference."
+[ "$long" = false ] || [ -z "$reference" ] || usage "--long and --reference are separate suites."
 
-started=$(date +%s)
-export OSTRAKA_CLIENTS=absent
+# The linter needs every module, and the checks would delay a single test.
+lint=false
+excluded=reference
+[ "$long" = true ] || excluded+=,long
+arguments=(-Dlint.skip)
+if [ -n "$name" ]; then
+  found=$(bash build-support/find-test.sh "$name") || exit 2
+  read -r projects tags <<< "$found"
+  if [ -z "$reference" ]; then
+    [[ $tags != *reference* ]] || usage "$name compares with MongoDB, and needs --reference DIR."
+    [[ $tags != *long* ]] || long=true
+  fi
+  arguments+=(-Dquick -Dtest="$name" -Dsurefire.failIfNoSpecifiedTests=false)
+  [ "$coverage" = false ] || projects+=,tests/coverage
+  arguments+=(-pl "$projects" -am)
+  [[ $projects != *tests/bench* ]] || arguments+=(-Pbench)
+  [[ $projects != *tests/ecosystem* ]] || arguments+=(-Pecosystem)
+elif [ -n "$part" ]; then
+  mkdir -p target
+  classes=$PWD/target/long-part.txt
+  bash build-support/long-part.sh "$part" > "$classes" || exit
+  [ -s "$classes" ] || usage "--part needs the number of a part in build-support/long-parts.txt."
+  arguments+=(-Dquick -Dostraka.part="$part" -Dsurefire.includesFile="$classes")
+  if grep -q /bench/ "$classes"; then arguments+=(-Pbench); fi
+  if grep -q /ecosystem/ "$classes"; then arguments+=(-Pecosystem); fi
+elif [ "$modules" = true ]; then
+  arguments+=(-Dquick -pl '!packaging,!tests/acceptance')
+  excluded+=,cluster
+elif [ -z "$reference" ]; then
+  [ ${#extra[@]} -gt 0 ] || lint=true
+  # The optimizing compiler pays off only in a JVM that runs the whole long suite.
+  [ "$long" = false ] || arguments+=(-Pbench -Pecosystem -Dtest.jit=4)
+fi
+
+if [ -n "$reference" ]; then
+  # These tests run serially, because they share MongoDB deployments.
+  arguments+=(-Dtest.groups=reference -Dtest.excludedGroups=none -Dtest.jit=4 -Dostraka.reference="$reference")
+elif [ "$long" = true ]; then
+  arguments+=(-T2 -Dtest.forks=2 -Dtest.excludedGroups="$excluded" -Dostraka.long=true)
+else
+  [ "$allow_skipped" = false ] || usage "--allow-skipped needs --long."
+  allow_skipped=true
+  arguments+=(-T2 -Dtest.forks=3 -Dtest.excludedGroups="$excluded" -Dsurefire.timeout=2400)
+fi
+[ -z "$seed" ] || arguments+=(-Dostraka.seed="$seed")
+if [ "$coverage" = true ]; then
+  arguments+=(-Pcoverage)
+  rm -rf target/coverage {layers/*,server,tools/*,tests/*}/target/jacoco.exec
+fi
+arguments+=(${extra[@]+"${extra[@]}"})
+
 clients=0
-if command -v node >/dev/null 2>&1 && command -v npm >/dev/null 2>&1; then
+if [ "$modules" = true ] || [[ -n $name && $projects != *tests/* ]]; then
+  : # Only the tests in tests/ start mongosh or the Node.js driver.
+elif command -v node >/dev/null 2>&1 && command -v npm >/dev/null 2>&1; then
   # The real clients, from the lock file alone; no scripts of packages run.
   if [ ! -f tests/acceptance/node_modules/.stamp ] || [ tests/acceptance/package-lock.json -nt tests/acceptance/node_modules/.stamp ]; then
     (cd tests/acceptance && npm ci --omit=optional --ignore-scripts --no-audit --no-fund >target-npm.log 2>&1 && touch node_modules/.stamp) &
     clients=$!
   fi
-  export OSTRAKA_CLIENTS=present
 elif [ "${CI:-}" = true ]; then
   echo "ostraka: node and npm are needed here, to run mongosh and the Node driver; install Node.js 20 or newer." >&2
   exit 1
 fi
 
-mvn=${OSTRAKA_MAVEN:-mvn}
-command -v "$mvn" >/dev/null 2>&1 || { echo "ostraka: Maven not found. Install Maven 3.8.7 or newer so that 'mvn' is on the PATH." >&2; exit 1; }
-
-log=$(mktemp)
-times=$(mktemp)
+OSTRAKA_MAVEN=$(bash build-support/maven.sh) || exit
+export OSTRAKA_MAVEN
 huge_pages="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off"
 maven() {
   MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages ${MAVEN_OPTS:-}" \
-    "$mvn" -B -ntp "$@"
+    "$OSTRAKA_MAVEN" -B -ntp "$@"
 }
+
+log=$(mktemp)
+trap 'rm -f "$log" "$log.lint"' EXIT
 if [ "$lint" = true ]; then
   # The linter needs all classes. Compiling them first lets it use the core that the chain of module tests leaves idle.
-  maven -Dquick test-compile "$@" || exit
+  maven -Dquick test-compile "${arguments[@]}" || exit
 fi
 
 if [ "$clients" != 0 ] && ! wait "$clients"; then
   cat tests/acceptance/target-npm.log >&2
   echo "ostraka: the clients could not be installed from tests/acceptance/package-lock.json." >&2
   [ "${CI:-}" = true ] && exit 1
-  export OSTRAKA_CLIENTS=absent
 fi
 rm -f tests/acceptance/target-npm.log
 
@@ -92,51 +145,30 @@ if [ "$lint" = true ]; then
   nice bash build-support/lint/check.sh > "$log.lint" 2>&1 &
   linter=$!
   # Incremental compilation would take each new jar for a changed dependency, and compile everything again.
-  set -- -Dmaven.compiler.useIncrementalCompilation=false "$@"
-fi
-maven verify -Dtest.excludedGroups="$excluded" "$@" 2>&1 | tee "$log"
-status=${PIPESTATUS[0]}
-if [ "$lint" = true ]; then
-  wait "$linter" || { status=1; lint=failed; }
-  cat "$log.lint"
+  arguments+=(-Dmaven.compiler.useIncrementalCompilation=false)
 fi
 
-# Seconds by group: a module's own tests are one group, the acceptance tests are grouped by package.
-# From the lines printed, not from the reports: classes with tests of two engines write one report over the other.
-# A line a class: module, class, seconds, tests, errors and failures, skipped.
-awk '
-  /Tests run: .* Time elapsed: / { gsub(/,/, "")
-    for (i = 1; i <= NF; i++) { if ($i == "run:") t = $(i + 1); if ($i == "Failures:") f = $(i + 1); if ($i == "Errors:") e = $(i + 1)
-      if ($i == "Skipped:") s = $(i + 1); if ($i == "elapsed:") sec = $(i + 1); if ($i == "in") class = $(i + 1) }
-    split(class, part, "."); print part[3], class, sec, t, e + f, s
-    sub(/\$.*/, "", class); module[class] = part[3]; total[class] += t }
-  # Surefire reports no test at all when an assumption fails in @BeforeAll. Such a class counts as one skipped test.
-  END { for (class in total) if (!total[class]) print module[class], class, 0, 1, 0, 1 }' "$log" > "$times"
-echo
-echo "Time by group:"
-awk '
-  { group = $1; if (group == "acceptance") { split($2, part, "."); group = "acceptance " part[4] }
-    seconds[group] += $3; tests[group] += $4; skipped[group] += $6 }
-  END { for (g in seconds) printf "  %-28s %7.1f s  %6d tests%s\n", g, seconds[g], tests[g], skipped[g] ? "  " skipped[g] " skipped" : "" }' "$times" | sort
-# The budgets stand in docs/contributing/testing.md; over by half is worth a look, and never a failure.
-[ "$budgets" = true ] && awk '
-  NR == FNR { group = $1; if (group == "acceptance") { split($2, part, "."); group = "acceptance " part[4] }; seconds[group] += $3; next }
-  /^\| [a-z]/ { n = split($0, cell, "|"); budget = cell[3] + 0; if (budget == 0) next
-    names = cell[2]; prefix = ""; if (sub(/^ *acceptance /, "", names)) prefix = "acceptance "
-    count = split(names, name, ","); spent = 0
-    for (i = 1; i <= count; i++) { gsub(/^ +| +$/, "", name[i]); spent += seconds[prefix name[i]] }
-    if (spent > budget * 1.5) printf "  Warning: group%s took %.0f s; its budget is %d s\n", cell[2], spent, budget }' "$times" docs/contributing/testing.md
-echo "  in all                       $(( $(date +%s) - started )) s, build and checks included"
-
-names=$(awk '$6 > 0 { print $2 }' "$times" | tr '\n' ' ')
-if [ -n "$names" ]; then
-  echo "Skipped tests in: $names"
-  if [ "$allow_skipped" = false ]; then
-    echo "A skipped test fails the long suite. Install its component (docs/contributing/testing.md#components), or pass --allow-skipped."
+status=0
+for ((run = 1; run <= repeat && status == 0; run++)); do
+  maven verify "${arguments[@]}" 2>&1 | tee "$log"
+  status=${PIPESTATUS[0]}
+  if [ "$lint" = true ] && [ "$run" = 1 ]; then
+    wait "$linter" || lint=failed
+    cat "$log.lint"
+  fi
+  bash build-support/test-summary.sh "$log" "$SECONDS" "$allow_skipped" || status=1
+  if [ "$status" = 0 ] && [ -n "$name" ] && ! grep -q 'Tests run: .* Time elapsed: ' "$log"; then
+    echo "ostraka: no test of this suite matches $name."
     status=1
   fi
-fi
-awk '{ t += $4; bad += $5; s += $6 } END { printf "%d passed, %d failed, %d skipped\n", t - bad - s, bad, s }' "$times"
-[ "$lint" = failed ] && echo "The linter failed or could not run: see its output above the times."
-rm -f "$times" "$log" "$log.lint"
+  [ "$lint" != failed ] || status=1
+  [ "$repeat" = 1 ] || echo "Run $run of $repeat $([ "$status" = 0 ] && echo passed || echo failed)."
+  SECONDS=0
+done
+
+case $lint in
+  failed) echo "The linter failed or could not run: see its output above the times." ;;
+  false) echo "Code checks were skipped. \"./ostraka test\" without arguments runs them all." ;;
+esac
+[ ! -f target/coverage/index.html ] || [ "$coverage" = false ] || echo "Coverage: target/coverage/index.html"
 exit "$status"

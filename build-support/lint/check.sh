@@ -6,7 +6,7 @@ cd "$(dirname "$0")/../.."
 out=target/lint
 rm -rf "$out" && mkdir -p "$out"
 
-"${OSTRAKA_MAVEN:-mvn}" -q -B -Dquick -f build-support/lint/pom.xml dependency:build-classpath -Dmdep.outputFile="$PWD/$out/tools"
+"$(bash build-support/maven.sh)" -q -B -Dquick -f build-support/lint/pom.xml dependency:build-classpath -Dmdep.outputFile="$PWD/$out/tools"
 tools=$(cat "$out/tools")
 classpath=$(printf '%s:' {layers/*,server,tools/*,tests/acceptance}/target/{classes,test-classes})$(cat tests/acceptance/target/classpath):$(tr : '\n' < "$out/tools" | grep jqwik-api)
 jvm=$(sed 's/^/-J/' .mvn/jvm.config)
@@ -15,7 +15,7 @@ baseline=$(sed -n 's#.*<errorprone.baseline>\(.*\)</errorprone.baseline>.*#\1#p'
 strict="-Xplugin:ErrorProne -XepAllErrorsAsWarnings -XepOpt:NullAway:OnlyNullMarked=true $(tr ' ' '\n' <<< "$baseline" | grep -x -- '-Xep:[A-Za-z]*' | xargs)"
 
 # Lists the files of each group in main.txt, test.txt and legacy.txt.
-find {layers/*,server,tools/*,tests/{acceptance,workload}}/src -name '*.java' ! -name package-info.java |
+find {layers/*,server,tools/*,tests/{acceptance,support,workload}}/src -name '*.java' ! -name package-info.java |
   awk -F/ -v out="$out" '
     NR == FNR { legacy[$0 ".java"]; next }
     { group = (($2 == "src" ? $1 : $2) "/" $NF) in legacy ? "legacy" : /\/src\/main\// ? "main" : "test"; print > (out "/" group ".txt") }' \
@@ -31,7 +31,16 @@ check() {
   ! grep -q "warning:" "$out/$1.log"
 }
 
-if [ "${OSTRAKA_CLIENTS:-}" = present ]; then bash build-support/lint/web.sh; fi
+if command -v shellcheck >/dev/null; then
+  bash build-support/lint/shell.sh
+else
+  echo "[WARNING] The shell scripts were not checked: ShellCheck is not installed."
+fi
+if command -v node >/dev/null && [ -f tests/acceptance/node_modules/.stamp ]; then
+  bash build-support/lint/web.sh
+else
+  echo "[WARNING] JavaScript and Python were not checked. With Node.js 20 or newer, ./ostraka test installs their linters."
+fi
 check main "$strict -Xep:RequireExplicitNullMarking:WARN"
 check test "$strict -Xep:NullAway:OFF"
 check legacy "$baseline"

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.Bytes;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.testing.Seeds;
 import io.ostraka.wire.message.Compressor;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.Timeout;
 /** Whatever arrives, the server lives. Rerun a failure with its seed: {@code -Dostraka.seed=…}. */
 @Timeout(120)
 class BadBytesTest {
-    private static final long SEED = Long.getLong("ostraka.seed", 20_261_130L);
+    private static final long SEED = Seeds.fixed(20_261_130L);
 
     @Test
     void twentyThousandBrokenFramesAreRefusedInOrder() {

@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Map;
@@ -18,7 +19,7 @@ class OverlayTest {
     @TempDir
     Path folder;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     private final Random random = new Random(seed);
 
     private byte[] key() {

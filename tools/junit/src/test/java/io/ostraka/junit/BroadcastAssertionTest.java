@@ -14,9 +14,11 @@ import java.io.IOException;
 import java.util.List;
 import org.bson.Document;
 import org.bson.conversions.Bson;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @OstrakaTest
+@Tag("cluster")
 class BroadcastAssertionTest {
     private static void queryInEveryWay(MongoCollection<Document> orders, Bson filter) {
         orders.find(filter).first();

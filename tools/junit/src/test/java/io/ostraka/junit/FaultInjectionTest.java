@@ -13,9 +13,11 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.Consumer;
 import org.bson.Document;
 import org.junit.jupiter.api.Nested;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @OstrakaTest
+@Tag("cluster")
 class FaultInjectionTest {
     @Test
     void anUnavailableShardAffectsOnlyItsChunks(TestCluster cluster) {

@@ -14,9 +14,11 @@ import org.bson.Document;
 import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 @OstrakaTest
+@Tag("cluster")
 class InjectionTest {
     @RepeatedTest(2)
     void eachTestGetsANewDatabase(

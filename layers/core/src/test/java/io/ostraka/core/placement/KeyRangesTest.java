@@ -2,13 +2,14 @@ package io.ostraka.core.placement;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
 import org.junit.jupiter.api.Test;
 
 class KeyRangesTest {
-    private static final long SEED = Long.getLong("ostraka.seed", 7L);
+    private static final long SEED = Seeds.fixed(7L);
 
     private static byte[] key(int value) {
         return new byte[] {(byte) value};

@@ -22,6 +22,7 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.update.UpdateContext;
 import io.ostraka.query.update.UpdateParser;
 import io.ostraka.query.update.Updater;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -37,7 +38,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** Random writes: against a model by one writer, and by many at once with what must hold in any order. */
 @Timeout(120)
 class WorkloadTest {
-    private static final long SEED = Long.getLong("seed", 20261130L);
+    private static final long SEED = Seeds.fixed(20261130L);
 
     @TempDir
     Path folder;

@@ -3,6 +3,7 @@ package io.ostraka.replication.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.file.Directories;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -27,7 +28,6 @@ import org.junit.jupiter.api.io.TempDir;
  * <ul>
  *   <li>{@code raft.minutes}: how long it starts new runs.
  *   <li>{@code raft.concurrency}: how many runs are in progress at once.
- *   <li>{@code raft.seed}: a seed to repeat, instead of fresh ones.
  *   <li>{@code raft.failures}: after how many failed runs it stops.
  *   <li>{@code raft.verbose}: also prints the histories of runs that pass.
  * </ul>
@@ -44,7 +44,9 @@ class SeededRaftTest {
 
     @Test
     void fixedSeedsKeepRaftSafe() throws Exception {
-        runAll(List.of(() -> run(1, SHORT_STEPS), () -> run(2, SHORT_STEPS), () -> run(3, SHORT_STEPS)));
+        runAll(Seeds.given().map(List::of).orElse(List.of(1L, 2L, 3L)).stream()
+                .<Callable<RunHistory>>map(seed -> () -> run(seed, SHORT_STEPS))
+                .toList());
     }
 
     @Test
@@ -55,7 +57,7 @@ class SeededRaftTest {
         SecureRandom seeds = new SecureRandom();
         runAll(Collections.nCopies(Integer.getInteger("raft.concurrency", 3), () -> {
             do {
-                var _ = run(Long.getLong("raft.seed", seeds.nextLong(Long.MAX_VALUE)), LONG_STEPS);
+                var _ = run(Seeds.fixed(seeds.nextLong(Long.MAX_VALUE)), LONG_STEPS);
             } while (end - System.nanoTime() > 0 && failures.size() < maxFailures);
             return totals;
         }));
@@ -84,6 +86,7 @@ class SeededRaftTest {
             Directories.delete(directory);
             return history;
         }
+        Seeds.failed(seed);
         AssertionError violation = history.violation().get();
         String failure = "Seed " + seed + ": " + violation.getMessage();
         synchronized (failures) {

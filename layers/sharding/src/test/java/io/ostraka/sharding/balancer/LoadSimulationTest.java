@@ -3,6 +3,7 @@ package io.ostraka.sharding.balancer;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
@@ -21,7 +22,7 @@ class LoadSimulationTest {
     /** With 3% of noise, a shard above this load can be measured above the overload threshold of 1.15 for a whole window. */
     private static final double NEARLY_OVERLOADED = 1.10;
 
-    private SimulatedCluster cluster = new SimulatedCluster(100, Long.getLong("ostraka.seed", 1));
+    private SimulatedCluster cluster = new SimulatedCluster(100, Seeds.fixed(1));
 
     /** Puts a fifth of the load on 2% of the keys. */
     private static IntToDoubleFunction hotFrom(int first) {

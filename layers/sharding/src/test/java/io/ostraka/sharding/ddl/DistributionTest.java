@@ -8,6 +8,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ReshardPlan;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -23,7 +24,7 @@ class DistributionTest {
     private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{k: 1}"));
     private static final List<ShardId> SHARDS = List.of(new ShardId("a"), new ShardId("b"), new ShardId("c"));
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     private final Random random = new Random(seed);
 
     private static BsonDocument at(int k) {

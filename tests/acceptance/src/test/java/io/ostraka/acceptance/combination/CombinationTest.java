@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.simulation.Mutant;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -16,7 +17,6 @@ import org.junit.jupiter.api.Test;
 
 /** Runs generated combinations of features. A failure reports its seed and the shortest commands that were found to repeat it. */
 class CombinationTest {
-    private static final String SEED = "combination.seed";
     private static final List<Action> REAL_ONLY = List.of(
             ShapeActions.CHANGE_SEARCH_INDEX,
             UndoActions.UNDO,
@@ -47,7 +47,7 @@ class CombinationTest {
     @Test
     @Tag("scaled")
     void everyActionAgreesWithTheModelInTheSimulation() {
-        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
+        Setup setup = new Setup(Seeds.fixed(1), 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
         List<Action> actions = Action.all().stream()
                 .filter(action -> !REAL_ONLY.contains(action))
                 .toList();
@@ -57,7 +57,7 @@ class CombinationTest {
     @Test
     @Tag("scaled")
     void everyMemberAndABackupAgreeWithTheModel() {
-        Setup setup = new Setup(1, 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
+        Setup setup = new Setup(Seeds.fixed(1), 3, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
         List<Action> actions =
                 Stream.concat(REAL_ONLY.stream(), Stream.of(ChunkActions.MOVE)).toList();
         assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
@@ -65,7 +65,7 @@ class CombinationTest {
 
     @Test
     void aReplicaSetAgreesWithTheModelBeforeAndAfterItBecomesAShard() {
-        Setup setup = new Setup(1, 0, Setup.Scale.SMALL, new Setup.Cleanup(0, 300), true, 8);
+        Setup setup = new Setup(Seeds.fixed(1), 0, Setup.Scale.SMALL, new Setup.Cleanup(0, 300), true, 8);
         List<Action> actions = List.of(KeyActions.SHARD, ChunkActions.MOVE, WriteActions.MIXED);
         assertPasses(setup, Run.cover(setup, actions, CombinationTest::mustSucceed));
     }
@@ -74,9 +74,8 @@ class CombinationTest {
     @Test
     @Tag("long")
     void freshSeedsAgreeWithTheModel() {
-        long first = TestSize.seed(SEED, 0);
-        int minutes =
-                Integer.getInteger("combination.minutes", Long.getLong(SEED) != null ? 0 : TestSize.ofLong(5, 60));
+        long first = TestSize.seed(0);
+        int minutes = Integer.getInteger("combination.minutes", Seeds.given().isPresent() ? 0 : TestSize.ofLong(5, 60));
         long end = System.nanoTime() + Duration.ofMinutes(minutes).toNanos();
         long seed = first;
         do {
@@ -90,7 +89,7 @@ class CombinationTest {
     @Tag("long")
     void anOplogReadThatHidesDocumentsIsFoundAndShrunk() {
         Mutant mutant = Mutant.OPLOG_READ_CACHES_MISSES;
-        long first = TestSize.seed(SEED, 0);
+        long first = TestSize.seed(0);
         for (long seed = first; seed < first + MAX_MUTANT_SEEDS; seed++) {
             Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);
             Run.Outcome outcome = Run.generate(setup, mutant);
@@ -137,6 +136,7 @@ class CombinationTest {
 
     private static void assertPasses(Setup setup, Run.Outcome outcome) {
         if (outcome.failure().isPresent()) {
+            Seeds.failed(setup.seed());
             Run.Outcome shrunk = shrink(setup, Mutant.NONE, outcome);
             throw new AssertionError(
                     setup + " failed after " + outcome.steps().size() + " steps. These commands fail too:\n"

@@ -6,6 +6,7 @@ import com.mongodb.MongoCommandException;
 import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.MongoWriteException;
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.io.InputStream;
 import java.net.InetAddress;
@@ -53,7 +54,7 @@ class BadInputTest {
         assertThat(send(port, frame(-5, 2013, new byte[4]))).isZero();
         assertThat(send(port, frame(15, 2013, new byte[0]))).isZero();
         assertThat(send(port, frame(20, 4711, new byte[4]))).isZero();
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         Random random = new Random(seed);
         for (int i = 0; i < FRAMES; i++) {
             byte[] rest = new byte[random.nextInt(200)];

@@ -16,6 +16,7 @@ import com.mongodb.client.model.RenameCollectionOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -60,7 +61,7 @@ class ChangesAtTheSameTimeTest {
     private static final Set<Integer> EXPECTED =
             Set.of(2, 20, 23, 26, 27, 48, 72, 73, 85, 86, 87, 96, 117, 118, 125, 276, 361, 370, 12587);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     private final Map<String, String> unexpected = new ConcurrentHashMap<>();
     private final SharedCluster shared;
     private final MongoClient first;

@@ -12,6 +12,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -52,7 +53,7 @@ class ChangesUnderStepDownsTest {
     private static final Set<Integer> AGAIN =
             Set.of(6, 24, 50, 89, 91, 133, 189, 262, 9001, 10107, 11600, 11602, 13388, 13435, 13436, 56846);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     private final Map<String, String> unexpected = new ConcurrentHashMap<>();
     private final AtomicInteger done = new AtomicInteger();
     private final Set<Integer> sent = ConcurrentHashMap.newKeySet();

@@ -16,6 +16,7 @@ import com.mongodb.client.model.Sorts;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -45,7 +46,7 @@ import org.junit.jupiter.api.io.TempDir;
 class KilledClusterTest {
     private static final int WRITERS = 3;
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     private final int port = ChildProcess.freePorts(6);
     /** What was sent, by {@code _id}; the filler is made of it. */
     private final Set<Integer> sent = ConcurrentHashMap.newKeySet();

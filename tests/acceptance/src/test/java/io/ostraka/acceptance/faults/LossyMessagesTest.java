@@ -16,6 +16,7 @@ import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.time.Clock;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -62,7 +63,7 @@ class LossyMessagesTest {
     }
 
     private void run(int seconds, LongFunction<Changes> made) throws IOException {
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         Random random = new Random(seed);
         Changes changes = made.apply(seed);
         LossyNetwork network =

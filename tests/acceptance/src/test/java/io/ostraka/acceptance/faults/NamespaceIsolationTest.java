@@ -88,7 +88,7 @@ class NamespaceIsolationTest {
     @TempDir
     Path directory;
 
-    private final long seed = TestSize.seed("ostraka.seed", 1);
+    private final long seed = TestSize.seed(1);
     private final Random random = new Random(seed);
     private final List<String> failures = new ArrayList<>();
     private InspectedDeployment deployment;

@@ -49,7 +49,7 @@ class ParserFuzzTest {
                         "--reproducer_path=target",
                         "--keep_going=10",
                         "-artifact_prefix=target/",
-                        "-seed=" + TestSize.seed("ostraka.fuzz.seed", 1) % Integer.MAX_VALUE,
+                        "-seed=" + TestSize.seed(1) % Integer.MAX_VALUE,
                         "-runs=" + runs,
                         "-max_len=2048",
                         "-reload=0",

@@ -18,6 +18,7 @@ import io.ostraka.acceptance.histories.WholeCollection;
 import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -55,7 +56,7 @@ class HostFailureTest {
     }
 
     private void run(int seconds) {
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         Random random = new Random(seed);
         Chunks chunks = new Chunks(List.of("d.all"), seed);
         Reshardings reshardings = new Reshardings(List.of("d.things"));

@@ -15,6 +15,7 @@ import com.mongodb.client.model.InsertManyOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
@@ -244,7 +245,7 @@ class IndexesOfShardsTest {
     @Test
     @Tag("scaled")
     void allEndAlikeWhileChunksMove() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         things.insertMany(IntStream.range(0, 500)
                 .mapToObj(i -> new Document("k", i % 20).append("f0", i))
                 .toList());

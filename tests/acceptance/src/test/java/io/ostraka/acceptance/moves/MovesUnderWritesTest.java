@@ -14,6 +14,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ class MovesUnderWritesTest {
     private static final int SPLITS = MOVES;
     private static final int SCANS = TestSize.of(18, 54);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
     /** Documents of the writer: acknowledged as inserted, and not yet asked to be deleted. */
     private final Set<Integer> alive = new ConcurrentSkipListSet<>();
     /** Documents of the writer whose deletion is acknowledged. */

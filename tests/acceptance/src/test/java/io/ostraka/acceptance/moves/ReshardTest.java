@@ -18,6 +18,7 @@ import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
@@ -44,7 +45,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 class ReshardTest {
     private static final int STABLE = TestSize.of(1_000, 3_000);
 
-    private final long seed = System.nanoTime();
+    private final long seed = Seeds.fresh();
 
     private static Document admin(MongoClient client, Document command) {
         return client.getDatabase("admin").runCommand(command);

@@ -2,6 +2,7 @@ package io.ostraka.acceptance.power;
 
 import static org.junit.jupiter.api.Assertions.assertAll;
 
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -20,7 +21,7 @@ import org.junit.jupiter.api.io.TempDir;
  * seed, so that one fault does not hide another.
  *
  * <p>The properties {@code power.cuts} and {@code power.shardedCuts} set the number of cuts of a replica set and of a
- * sharded cluster. Without them, the test runs for {@code power.minutes}, ten by default. {@code power.seed} sets the
+ * sharded cluster. Without them, the test runs for {@code power.minutes}, ten by default. {@code --seed} sets the
  * first seed. A seed fixes the faults, but not the timing of the members.
  */
 @Tag("long")
@@ -35,7 +36,7 @@ class PowerCutTest {
 
     private final Map<String, Integer> cutCounts = new TreeMap<>();
     private final List<AssertionError> failures = new ArrayList<>();
-    private long seed = Long.getLong("power.seed", System.nanoTime());
+    private long seed = Seeds.fresh();
 
     @Test
     void acknowledgedWritesSurviveRandomPowerCuts() throws IOException {
@@ -58,7 +59,7 @@ class PowerCutTest {
 
     /** Runs seeds until a limit is reached. A fresh seed gets at most half of each, so that both file systems run. */
     private void run(Topology topology, int cuts, Duration duration) throws IOException {
-        int shares = Long.getLong("power.seed") == null ? 2 : 1;
+        int shares = Seeds.given().isEmpty() ? 2 : 1;
         long end = System.nanoTime() + duration.toNanos();
         int remaining = cuts;
         while (remaining > 0 && System.nanoTime() - end < 0 && failures.size() < MAX_FAILURES) {
@@ -72,6 +73,7 @@ class PowerCutTest {
                         done -> done < seedCuts && System.nanoTime() - started < seedNanos);
             } catch (AssertionError e) {
                 System.out.println(e.getMessage());
+                Seeds.failed(seed);
                 failures.add(e);
             }
             long seconds = Duration.ofNanos(System.nanoTime() - started).toSeconds();

@@ -63,7 +63,7 @@ final class Trial {
                 record("all members have equal data");
             } catch (AssertionError | RuntimeException e) {
                 String message = format(
-                        "%s failed after %d cuts: %s\nTo draw the same rounds: -Dpower.seed=%d -Dpower.%s=%d. Logs: %s\n%s",
+                        "%s failed after %d cuts: %s\nTo draw the same rounds: --seed %d -Dpower.%s=%d. Logs: %s\n%s",
                         this,
                         cuts,
                         e.getMessage(),

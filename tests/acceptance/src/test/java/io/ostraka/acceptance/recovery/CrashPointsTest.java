@@ -87,7 +87,7 @@ class CrashPointsTest {
         });
         assertThat(covered).hasSizeGreaterThan(3);
 
-        long seed = TestSize.seed("ostraka.seed", 1);
+        long seed = TestSize.seed(1);
         System.out.println("ostraka.seed=" + seed + ", " + covered.size() + " steps");
         List<String> steps = new ArrayList<>(covered.stream().sorted().toList());
         Collections.shuffle(steps, new Random(seed));

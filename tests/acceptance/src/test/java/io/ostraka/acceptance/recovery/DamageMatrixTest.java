@@ -30,7 +30,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 
 /** Damages every file and directory of a stopped member in every way. It has all its data, or names the file. */
 class DamageMatrixTest {
-    private static final long SEED = TestSize.seed("ostraka.seed", 37);
+    private static final long SEED = TestSize.seed(37);
 
     @TempDir
     Path root;

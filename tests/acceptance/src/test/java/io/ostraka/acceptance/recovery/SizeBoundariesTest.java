@@ -8,6 +8,7 @@ import com.mongodb.client.model.IndexOptions;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -23,7 +24,7 @@ import org.junit.jupiter.api.extension.ExtendWith;
 /** Buffer and batch limits are powers of two or ten. These tests use sizes on both sides of each, through a router. */
 @ExtendWith(SharedCluster.class)
 class SizeBoundariesTest {
-    private final Random random = new Random(Long.getLong("sizes.seed", 17));
+    private final Random random = new Random(Seeds.fixed(17));
 
     /** Headers and key prefixes shift a limit by up to about a hundred bytes. */
     private int[] aroundPowersOfTwo(int from, int to) {

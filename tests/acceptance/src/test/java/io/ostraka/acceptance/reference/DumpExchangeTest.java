@@ -2,6 +2,7 @@ package io.ostraka.acceptance.reference;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.testing.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -85,7 +86,7 @@ class DumpExchangeTest {
 
     private static void fill(Server server) {
         CONTENTS.lines().forEach(command -> succeed(server, command));
-        Draw random = new Draw(Long.getLong("reference.seed", 1));
+        Draw random = new Draw(Seeds.fixed(1));
         for (int number = 0; number < SERIES; number++) {
             BsonDocument insert = Draw.document(
                             "{insert: '%s', writeConcern: {w: 1}}", number < 20 ? "spread" : "series")

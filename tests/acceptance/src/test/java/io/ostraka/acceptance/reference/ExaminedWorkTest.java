@@ -3,6 +3,7 @@ package io.ostraka.acceptance.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.testing.Seeds;
 import io.ostraka.workload.QueryGenerator;
 import java.io.IOException;
 import java.nio.file.Files;
@@ -31,7 +32,7 @@ class ExaminedWorkTest {
 
     @Test
     void fewQueriesExamineMuchMoreThanOnMongodb(@TempDir Path directory) throws IOException {
-        long seed = Long.getLong("reference.seed", System.currentTimeMillis());
+        long seed = Seeds.fresh();
         int collections = Math.ceilDiv(Integer.getInteger("reference.queries", 10_000), QUERIES_PER_COLLECTION);
         try (ReferenceServers servers = new ReferenceServers(directory);
                 Server mongodb = new Server(servers.mongodb(false), "work");

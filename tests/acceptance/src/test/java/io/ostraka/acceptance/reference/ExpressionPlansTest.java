@@ -7,6 +7,7 @@ import static io.ostraka.acceptance.reference.ExpressionQueries.ids;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.support.SharedCluster;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -28,7 +29,7 @@ class ExpressionPlansTest {
 
     @Test
     void everyPlanFindsWhatTheExpressionSelects(SharedCluster shared) throws IOException {
-        long seed = Long.getLong("reference.seed", 1);
+        long seed = Seeds.fixed(1);
         ExpressionQueries queries = new ExpressionQueries(seed);
         try (Server server = new Server(shared.cluster().connectionString(), "expressionPlans")) {
             BsonDocument insert = queries.insert("indexed", System.currentTimeMillis());
@@ -126,7 +127,7 @@ class ExpressionPlansTest {
     @Test
     @Tag("reference")
     void answersAndWorkAreThoseOfMongoDb(@TempDir Path directory) throws IOException {
-        long seed = Long.getLong("reference.seed", System.currentTimeMillis());
+        long seed = Seeds.fresh();
         int count = Integer.getInteger("reference.queries", 10_000);
         ExpressionQueries queries = new ExpressionQueries(seed);
         List<String> costly = new ArrayList<>();

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.reference.Difference.Kind;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.lang.reflect.Modifier;
@@ -29,7 +30,7 @@ class GeneratedCasesTest {
     private static final int BLOCK_SIZE = 40;
     private static final String CASES = "cases";
 
-    private final long seed = Long.getLong("reference.seed", System.currentTimeMillis());
+    private final long seed = Seeds.fresh();
     private final Report report = new Report();
     private final Set<String> subjects = new TreeSet<>();
     private final Map<Boolean, Runners> runners = new HashMap<>();

@@ -15,6 +15,7 @@ import io.ostraka.acceptance.sync.SyncProcess;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.sync.catalog.Catalog;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -62,7 +63,7 @@ class MigrationCasesTest {
             "s:'<1>' s:'O\\u0027Neil' s:'O’Neil' '<2>':1 x:1,'x~2':2 ts:Timestamp(0,0) '$p':1 'p.q':1 '':1 u:undefined y:{$symbol:'<1>'}"
                     + " f:{$code:'a',$scope:{b:1}} n:NumberDecimal('-0E+3') l:[[],[{}]] m:{z:1,a:'<3>'} m:null b:BinData(2,'AQ==')";
 
-    private final long seed = Long.getLong("reference.seed", System.currentTimeMillis());
+    private final long seed = Seeds.fresh();
     private final Draw random = new Draw(seed);
     private final List<String> rejections = new ArrayList<>();
 

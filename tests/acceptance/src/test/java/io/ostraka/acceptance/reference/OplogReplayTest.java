@@ -3,6 +3,7 @@ package io.ostraka.acceptance.reference;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -46,7 +47,7 @@ class OplogReplayTest {
 
     @Test
     void oplogsReplayInAllDirections() throws Exception {
-        long seed = Long.getLong("reference.seed", System.currentTimeMillis());
+        long seed = Seeds.fresh();
         try (ReferenceServers servers = new ReferenceServers(directory);
                 OneNode node = new OneNode(directory.resolve("ostraka"))) {
             for (int i = 0; i < Integer.getInteger("reference.replays", 100); i++) {

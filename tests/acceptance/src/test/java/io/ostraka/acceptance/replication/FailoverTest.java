@@ -17,6 +17,7 @@ import io.ostraka.acceptance.histories.Workload;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -88,7 +89,7 @@ class FailoverTest {
     }
 
     private static void run(MemberProcesses members, String uri, int seconds) {
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         Faults faults = new Faults(members, new Random(seed));
         String about = "seed " + seed;
         List<Workload> work = List.of(

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.acceptance.reference.DocumentedDifferences;
 import io.ostraka.acceptance.reference.ReferenceServers;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -27,7 +28,7 @@ class ReferenceAnswersTest {
 
     @Test
     void aClusterAnswersAsMongodbDoes() throws IOException {
-        long seed = Long.getLong("ostraka.seed", System.nanoTime());
+        long seed = Seeds.fresh();
         Set<String> subjects = DocumentedDifferences.subjects();
         List<String> failures = new ArrayList<>();
         try (ReferenceServers servers = new ReferenceServers(directory);

@@ -38,7 +38,7 @@ class ShardedAnswersTest {
 
     @Test
     void aClusterAnswersAsOneMemberDoesAndContactsTheExplainedShards() throws IOException {
-        long seed = TestSize.seed("ostraka.seed", 1);
+        long seed = TestSize.seed(1);
         Random random = new Random(seed);
         List<Combination> combinations = new ArrayList<>(Combinations.coveringAllPairs(random));
         combinations.addAll(Combinations.sample(random, TestSize.of(0, 3_000, 200_000)));

@@ -27,10 +27,10 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
-/** Compares random searches with plain Lucene. The property {@code search.seed} repeats a run. */
+/** Compares random searches with plain Lucene. */
 @Tag("scaled")
 class SearchGeneratorTest {
-    private static final long SEED = TestSize.seed("search.seed", 1);
+    private static final long SEED = TestSize.seed(1);
     private static final List<Integer> BOUNDARIES = List.of(2, 7, 8, 15);
     private static EmbeddedCluster cluster;
     private static MongoClient client;

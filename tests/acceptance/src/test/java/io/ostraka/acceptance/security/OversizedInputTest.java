@@ -43,11 +43,11 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Sends oversized, nested and repeated input to a member and a router with 512 MB heaps. Except at full size it sends a sample,
- * chosen by {@code ostraka.input.seed}. {@code ostraka.input.commands} selects commands by a regular expression.
+ * chosen by the seed. {@code ostraka.input.commands} selects commands by a regular expression.
  */
 @Timeout(value = 4, unit = TimeUnit.HOURS)
 class OversizedInputTest extends SmallServersFixture {
-    private static final long SEED = TestSize.seed("ostraka.input.seed", 1);
+    private static final long SEED = TestSize.seed(1);
     private static final int SMALL = 60_000;
     private static final int LARGEST = 15_000_000;
     private static final Pattern TOO_LARGE = Pattern.compile("needs about (\\d+) bytes, but the limit is (\\d+)");
@@ -61,7 +61,7 @@ class OversizedInputTest extends SmallServersFixture {
     @Tag("scaled")
     void everyFieldOfEveryCommandGetsAReply(String host) throws IOException {
         CommandFields fields = new CommandFields();
-        System.out.println("ostraka.input.seed=" + SEED);
+        System.out.println("Seed " + SEED);
         Random random = new Random(SEED);
         List<String> failures = new ArrayList<>();
         Set<String> commands;

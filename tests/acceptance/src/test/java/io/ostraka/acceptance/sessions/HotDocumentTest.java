@@ -19,6 +19,7 @@ import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.ReturnDocument;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -122,7 +123,7 @@ class HotDocumentTest {
     /** Writes that fail, match no more, change nothing, take a key or are given up do so alone. */
     @Test
     void nobodysFateIsAnothersButTheirCommonOne() throws Exception {
-        long seed = System.nanoTime();
+        long seed = Seeds.fresh();
         AtomicInteger certain = new AtomicInteger();
         AtomicInteger possible = new AtomicInteger();
         together((writer, time) -> {

@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record CopyWorld(World world, Scheduler scheduler, LossyNetwork network, Client client, int shards) {
     static void simulate(int shards, Mutant mutant, Consumer<CopyWorld> scenario) {
-        long seed = TestSize.seed("simulation.seed", 1);
+        long seed = TestSize.seed(1);
         Scheduler scheduler = new Scheduler(seed);
         LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);

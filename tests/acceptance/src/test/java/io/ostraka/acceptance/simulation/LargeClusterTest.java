@@ -20,11 +20,11 @@ class LargeClusterTest {
     private static final Duration POLL_INTERVAL = Duration.ofMillis(500);
     private static final Duration TIMEOUT = Duration.ofMinutes(10);
 
-    private final long seed = TestSize.seed("simulation.seed", 1);
+    private final long seed = TestSize.seed(1);
 
     @Test
     void aHundredShardsMigrateDrainAndFailOverTheirConfigServers() {
-        System.out.println("simulation.seed=" + seed);
+        System.out.println("Seed " + seed);
         int shards = 100;
         int chunks = 20_000;
         World.run(seed, shards, LOSS_RATE, (world, network) -> {
@@ -58,7 +58,7 @@ class LargeClusterTest {
 
     @Test
     void aReshardingOf64ShardsEnds() {
-        System.out.println("simulation.seed=" + seed);
+        System.out.println("Seed " + seed);
         int shards = 64;
         World.run(seed, shards, 0, (world, _) -> {
             Client client = world.client();

@@ -50,7 +50,7 @@ class ReshardingFailoverTest {
 
     private record Fault(String command, String step, int role) {}
 
-    private final long seed = TestSize.seed("simulation.seed", 1);
+    private final long seed = TestSize.seed(1);
     private final Random random = new Random(seed);
     private final Scheduler scheduler = new Scheduler(seed);
     private final LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);
@@ -232,7 +232,7 @@ class ReshardingFailoverTest {
     }
 
     private void simulate(Runnable scenario) {
-        System.out.println("simulation.seed=" + seed);
+        System.out.println("Seed " + seed);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {

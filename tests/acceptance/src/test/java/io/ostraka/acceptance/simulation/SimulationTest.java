@@ -7,6 +7,7 @@ import io.ostraka.acceptance.support.CheckedModeReport;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -22,7 +23,7 @@ import org.junit.jupiter.params.provider.MethodSource;
 
 /**
  * Thousands of short lives of a cluster: its programs as they are, on threads, a clock, a network and replica sets that a seed
- * rules. A failure names the seed, and {@code -Dsimulation.seed=} lives that life again, step by step.
+ * rules. A failure names the seed, and {@code --seed} replays it exactly.
  */
 class SimulationTest {
     /** Lives in one world, one after the other: making a world takes as long as three of them. */
@@ -236,14 +237,16 @@ class SimulationTest {
     }
 
     private Optional<AssertionError> firstFailure(int worlds, Mutant mutant, Life life) throws IOException {
-        Long only = Long.getLong("simulation.seed");
-        long first = TestSize.seed("simulation.seed", 100);
-        int number = only != null ? 1 : worlds;
+        long first = TestSize.seed(100);
+        int number = Seeds.given().isPresent() ? 1 : worlds;
         // Parallel worlds would contend for the JVM's shared locks, which changes the order of their threads.
         for (int i = 0; i < number; i++) {
             try {
                 live(first + i, mutant, life);
             } catch (AssertionError failed) {
+                if (mutant == Mutant.NONE) {
+                    Seeds.failed(first + i);
+                }
                 return Optional.of(failed);
             } finally {
                 // A mutant can also break the invariants of the checked mode.

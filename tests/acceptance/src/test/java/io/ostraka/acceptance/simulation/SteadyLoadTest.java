@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.testing.Seeds;
 import java.util.Map;
 import java.util.Random;
 import java.util.TreeMap;
@@ -27,7 +28,7 @@ class SteadyLoadTest {
     @Test
     @Tag("long")
     void nothingIsSplitMergedOrMovedInTheEnd() throws Exception {
-        long seed = Long.getLong("simulation.seed", System.nanoTime());
+        long seed = Seeds.fresh();
         Random random = new Random(seed);
         Scheduler scheduler = new Scheduler(seed);
         LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);

@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.testing.Seeds;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
 import io.ostraka.wire.message.Incoming;
@@ -34,7 +35,7 @@ class WriteBlockTest {
 
     @Test
     void allRoutersObeyWhenItIsAnswered() throws Exception {
-        long seed = Long.getLong("simulation.seed", System.nanoTime());
+        long seed = Seeds.fresh();
         Scheduler scheduler = new Scheduler(seed);
         LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);

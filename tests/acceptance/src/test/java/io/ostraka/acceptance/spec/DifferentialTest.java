@@ -13,6 +13,7 @@ import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.Layouts;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.testing.Seeds;
 import java.math.BigDecimal;
 import java.math.MathContext;
 import java.nio.file.Path;
@@ -20,7 +21,6 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Random;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -62,18 +62,13 @@ class DifferentialTest {
 
     @Test
     void answersAlike(SharedCluster shared) {
-        run(shared, first(), 1, 60);
+        run(shared, Seeds.fresh(), 1, 60);
     }
 
     @Test
     @Tag("long")
     void answersAlikeForLong(SharedCluster shared) {
-        run(shared, first(), TestSize.ofLong(5, 200), 200);
-    }
-
-    /** {@code -Ddifferential.seed} lives a failure again. */
-    private static long first() {
-        return Long.getLong("differential.seed", new Random().nextLong());
+        run(shared, Seeds.fresh(), TestSize.ofLong(5, 200), 200);
     }
 
     private void run(SharedCluster shared, long first, int seeds, int writes) {

@@ -1,5 +1,7 @@
 package io.ostraka.acceptance.support;
 
+import io.ostraka.testing.Seeds;
+
 /**
  * Selects the size of a test for the suite that runs it. {@code ./ostraka test --long} sets the property {@code
  * ostraka.long}. Adding {@code -Dostraka.full=true} selects the full sizes, which take many hours.
@@ -23,11 +25,8 @@ public final class TestSize {
         return FULL ? full : inLongSuite;
     }
 
-    /**
-     * Returns the value of a seed property. Without one, the default suite uses a fixed seed and the long suite a new
-     * one, so that successive runs draw different samples. The caller must report the seed.
-     */
-    public static long seed(String property, long inDefaultSuite) {
-        return Long.getLong(property, LONG ? System.nanoTime() : inDefaultSuite);
+    /** Returns a fixed seed in the default suite, and a new one in each run of the long suite. {@code --seed} overrides both. */
+    public static long seed(long inDefaultSuite) {
+        return LONG ? Seeds.fresh() : Seeds.fixed(inDefaultSuite);
     }
 }

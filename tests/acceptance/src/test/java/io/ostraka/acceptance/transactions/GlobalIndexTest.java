@@ -22,6 +22,7 @@ import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.MemoryUse;
+import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -309,7 +310,7 @@ class GlobalIndexTest {
     @Test
     @Tag("scaled")
     void randomWritesAndLookupsMatchAnUnshardedCollection() {
-        Random random = new Random(Long.getLong("ostraka.seed", 1));
+        Random random = new Random(Seeds.fixed(1));
         String indexes =
                 "{key: {u: 1}, name: 'u', unique: true, sparse: true, global: true}, {key: {a: -1, b: 1}, name: 'ab', global: true},"
                         + "{key: {c: 1}, name: 'c', unique: true, global: true, partialFilterExpression: {b: 1}, collation: {locale: 'en', strength: 2}}";

@@ -82,7 +82,7 @@ final class ReleaseLibraries {
         Path jar = versions.resolve(artifact.version, artifact.name + "-" + artifact.version + ".jar");
         if (!Files.exists(jar)) {
             Release.shell(
-                            "cd ../..; \"${OSTRAKA_MAVEN:-mvn}\" -B -q -N dependency:get -Dtransitive=false -Dartifact=\"$1\"",
+                            "cd ../..; \"$(bash build-support/maven.sh)\" -B -q -N dependency:get -Dtransitive=false -Dartifact=\"$1\"",
                             String.join(":", artifact.group, artifact.name, artifact.version))
                     .check();
         }

@@ -56,7 +56,7 @@ class RollbackTest {
     @TempDir
     Path root;
 
-    private final long seed = TestSize.seed("ostraka.seed", 1);
+    private final long seed = TestSize.seed(1);
     private final Random random = new Random(seed);
     private final Bank bank = new Bank(seed);
     private final RangeShuttle shuttle = new RangeShuttle(

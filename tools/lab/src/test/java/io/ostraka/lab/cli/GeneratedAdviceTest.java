@@ -9,6 +9,7 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
+import io.ostraka.testing.Seeds;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,8 +33,9 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.MethodSource;
 
 /** Compares the lab's recommendations with the true history of generated applications. */
+@Tag("cluster")
 class GeneratedAdviceTest {
-    private static final long FIRST_SEED = Long.getLong("ostraka.seed", 1);
+    private static final long FIRST_SEED = Seeds.fixed(1);
 
     private static final boolean FULL = Boolean.getBoolean("ostraka.full");
 
@@ -124,7 +126,7 @@ class GeneratedAdviceTest {
     static IntStream measuredApplications() {
         return FULL
                 ? IntStream.range(0, 10)
-                : new Random(System.nanoTime()).ints(0, 10).distinct().limit(3);
+                : new Random(Seeds.fresh()).ints(0, 10).distinct().limit(3);
     }
 
     /** Runs the history, and returns the busiest shard's requests per operation, as the shards count them. */

@@ -20,6 +20,7 @@ import org.junit.jupiter.api.Test;
 
 /** Checks that the lab does not take the inserts of a restore for the application's. */
 @Tag("long")
+@Tag("cluster")
 class RestoredCopyTest {
     private final SplittableRandom random = new SplittableRandom(1);
 

@@ -1,0 +1,26 @@
+#!/usr/bin/env bash
+# find-test.sh NAME: prints the modules that have these tests, with commas between them, and then the tests' suite tags.
+set -euo pipefail
+cd "$(dirname "$0")/.."
+
+modules=''
+tags=''
+IFS=, read -ra names <<< "$1"
+for name in "${names[@]}"; do
+  class=${name%%#*}
+  class=${class%.java}
+  method=${name#"${name%%#*}"}
+  files=$(find {layers/*,server,tools/*,tests/*}/src -path '*/src/test/java/*' -path "*/${class//.//}.java" 2>/dev/null || true)
+  [ -n "$files" ] || { echo "ostraka: no test class is named $class." >&2; exit 1; }
+  for file in $files; do
+    modules+=${file%%/src/*}$'\n'
+    # The class's tags, and those that stand between the previous blank line and a named method.
+    tags+=$(awk -v method="${method#\#}" '
+      BEGIN { gsub(/\*/, "[A-Za-z0-9_]*", method); gsub(/\+/, "|", method) }
+      /^$/ { pending = "" }
+      /^@Tag\("(long|reference)"\)/ { printf " %s", $0 }
+      /^ +@Tag\("(long|reference)"\)/ { pending = pending $0 }
+      method != "" && $0 ~ " (" method ")\\(" { printf " %s", pending }' "$file")
+  done
+done
+echo "$(printf '%s' "$modules" | sort -u | paste -sd, -) $tags"

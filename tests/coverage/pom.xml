@@ -1,0 +1,50 @@
+<?xml version="1.0" encoding="UTF-8"?>
+<project xmlns="http://maven.apache.org/POM/4.0.0"
+         xmlns:xsi="http://www.w3.org/2001/XMLSchema-instance"
+         xsi:schemaLocation="http://maven.apache.org/POM/4.0.0 http://maven.apache.org/xsd/maven-4.0.0.xsd">
+  <modelVersion>4.0.0</modelVersion>
+  <parent><groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version><relativePath>../..</relativePath></parent>
+  <artifactId>ostraka-coverage</artifactId>
+  <packaging>pom</packaging>
+  <!-- The report has the classes of each direct dependency, and the runs of their tests and of the acceptance tests. -->
+  <dependencies>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-core</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-query</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-script</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-wire</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-command</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-security</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-storage</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replication</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-replica-set</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-node</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-search</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sharding</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-router</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab-core</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-console</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-lab</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-backup</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-sync</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-undo</artifactId></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-acceptance</artifactId><version>${project.version}</version><scope>test</scope></dependency>
+  </dependencies>
+  <build>
+    <plugins>
+      <plugin>
+        <groupId>org.jacoco</groupId>
+        <artifactId>jacoco-maven-plugin</artifactId>
+        <executions>
+          <execution>
+            <id>report</id>
+            <phase>verify</phase>
+            <goals><goal>report-aggregate</goal></goals>
+            <configuration><outputDirectory>${maven.multiModuleProjectDirectory}/target/coverage</outputDirectory></configuration>
+          </execution>
+        </executions>
+      </plugin>
+    </plugins>
+  </build>
+</project>
