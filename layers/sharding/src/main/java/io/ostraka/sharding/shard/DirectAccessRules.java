@@ -22,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 record DirectAccessRules(ShardGuard guard) {
     static final String PARTIAL = "holds only part of it";
     private static final String ELSEWHERE = "does not hold it";
+    private static final String TRACKED = "would remove a collection that the config servers track";
 
     /** Limits the delay of a request for local data while the config servers are down. */
     private static final long OPTIONAL_CHECK_MILLIS = 1_000;
@@ -32,9 +33,7 @@ record DirectAccessRules(ShardGuard guard) {
             BsonDocument reply = guard.parts().config().ask(new GetShardsRequest().toBson(), operation);
             return Optional.of(PARTIAL).filter(_ -> reply.getArray("shards").size() > 1);
         }
-        return target.collection().isEmpty()
-                ? ofDatabase(target.database(), operation)
-                : ofCollection(target, operation);
+        return target.collection().isEmpty() ? ofDatabase(target, operation) : ofCollection(target, operation);
     }
 
     /** Whether a tracked collection has keys that other shards own. */
@@ -65,7 +64,9 @@ record DirectAccessRules(ShardGuard guard) {
     private Optional<String> ofCollection(DirectTarget target, Operation operation) {
         Optional<CollectionEntry> entry = settled(target.name(), operation);
         if (entry.flatMap(DirectAccessRules::tracked).isPresent()) {
-            return Optional.of(PARTIAL).filter(_ -> isPartial(entry.orElseThrow()));
+            return isPartial(entry.orElseThrow())
+                    ? Optional.of(PARTIAL)
+                    : Optional.of(TRACKED).filter(_ -> target.use().removes());
         }
         if (isKnownAsUntracked(target)) {
             return Optional.empty();
@@ -76,7 +77,7 @@ record DirectAccessRules(ShardGuard guard) {
     }
 
     private Optional<String> ofUntracked(DirectTarget target, boolean exists, BsonDocument reply) {
-        boolean creates = !exists && target.use() == DirectTarget.Use.CREATE;
+        boolean creates = !exists && target.use().creates();
         Optional<RoutingReply.Database> database = RoutingReply.Database.in(reply);
         if (database.isEmpty()) {
             return Optional.of("would create it in a database that the cluster does not have")
@@ -90,10 +91,13 @@ record DirectAccessRules(ShardGuard guard) {
                         || (exists
                                 && self.equals(reply.getDocument("collections").get(target.collection()))));
         boolean leaving = reply.getBoolean("closed", BsonBoolean.FALSE).getValue();
-        return Optional.of(ELSEWHERE).filter(_ -> !here || (leaving && creates));
+        return !here || (leaving && creates)
+                ? Optional.of(ELSEWHERE)
+                : Optional.of(TRACKED).filter(_ -> isTracked && target.use().removes());
     }
 
-    private Optional<String> ofDatabase(String name, Operation operation) {
+    private Optional<String> ofDatabase(DirectTarget target, Operation operation) {
+        String name = target.database();
         if (guard.parts().snapshots().catalog().ofDatabase(name).stream()
                 .anyMatch(entry -> isPartial(entry.namespace().toString(), operation))) {
             return Optional.of(PARTIAL);
@@ -102,7 +106,11 @@ record DirectAccessRules(ShardGuard guard) {
         return RoutingReply.Database.in(reply)
                 .filter(database -> !database.primary().name().equals(self().getValue())
                         || !reply.getDocument("collections").values().stream().allMatch(self()::equals))
-                .map(_ -> PARTIAL);
+                .map(_ -> PARTIAL)
+                .or(() -> Optional.of(TRACKED)
+                        .filter(_ -> target.use().removes()
+                                && !reply.getDocument("collections", new BsonDocument())
+                                        .isEmpty()));
     }
 
     private boolean isPartial(String name, Operation operation) {

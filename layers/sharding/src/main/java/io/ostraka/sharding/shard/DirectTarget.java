@@ -34,7 +34,19 @@ record DirectTarget(String database, String collection, Use use) {
         /** Changes only what exists. */
         CHANGE,
         /** Can create the collection. */
-        CREATE
+        CREATE,
+        /** Drops or renames what exists. */
+        REMOVE,
+        /** Can create the collection, and drops one that exists. */
+        REPLACE;
+
+        boolean creates() {
+            return this == CREATE || this == REPLACE;
+        }
+
+        boolean removes() {
+            return this == REMOVE || this == REPLACE;
+        }
     }
 
     private static final Set<String> INTERNAL_DATABASES = Set.of("admin", "config", "local");
@@ -72,14 +84,13 @@ record DirectTarget(String database, String collection, Use use) {
                 case "insert", "update", "findAndModify", "findandmodify", "create", "createIndexes" ->
                     add(database, fields.own(), Use.CREATE);
                 case "delete",
-                        "drop",
                         "dropIndexes",
                         "deleteIndexes",
                         "collMod",
-                        "convertToCapped",
                         "createSearchIndexes",
                         "updateSearchIndex",
                         "dropSearchIndex" -> add(database, fields.own(), Use.CHANGE);
+                case "drop", "convertToCapped" -> add(database, fields.own(), Use.REMOVE);
                 case "aggregate" -> aggregate(database, fields.own(), documents(body.find("pipeline")));
                 case "mapReduce", "mapreduce" ->
                     command("aggregate", MapReduceRequest.parse(fields).aggregateFields());
@@ -91,8 +102,8 @@ record DirectTarget(String database, String collection, Use use) {
                                     op.namespace().collection(),
                                     op.kind() == BulkWriteRequest.Kind.DELETE ? Use.CHANGE : Use.CREATE));
                 case "renameCollection" -> {
-                    addFullName(fields.own(), Use.CHANGE);
-                    addFullName(body.get("to"), Use.CREATE);
+                    addFullName(fields.own(), Use.REMOVE);
+                    addFullName(body.get("to"), Use.REPLACE);
                 }
                 case "cloneCollectionAsCapped" -> {
                     add(database, fields.own(), Use.READ);
@@ -103,7 +114,7 @@ record DirectTarget(String database, String collection, Use use) {
                             database,
                             (body.get("root") instanceof BsonString root ? root.getValue() : "fs") + ".chunks",
                             Use.READ);
-                case "dropDatabase" -> add(database, "", Use.CHANGE);
+                case "dropDatabase" -> add(database, "", Use.REMOVE);
                 case "listWrites" -> add(database, textOf(fields.own()), Use.READ);
                 case "explain" -> nested(database, fields.requiredOwnDocument());
                 case "applyOps" -> documents(body.find("applyOps")).forEach(this::oplogEntry);
@@ -151,14 +162,15 @@ record DirectTarget(String database, String collection, Use use) {
             if (Pipeline.endsByWriting(pipeline)) {
                 BsonDocument last = pipeline.getLast().toBson();
                 BsonValue output = last.get(last.getFirstKey());
+                Use use = last.containsKey("$out") ? Use.REPLACE : Use.CREATE;
                 if (output instanceof BsonDocument options && options.containsKey("into")) {
                     output = options.get("into");
                 }
                 if (output instanceof BsonDocument name) {
                     String other = textOf(name.get("db"));
-                    add(other.isEmpty() ? database : other, name.get("coll"), Use.CREATE);
+                    add(other.isEmpty() ? database : other, name.get("coll"), use);
                 } else {
-                    add(database, output, Use.CREATE);
+                    add(database, output, use);
                 }
             }
         }

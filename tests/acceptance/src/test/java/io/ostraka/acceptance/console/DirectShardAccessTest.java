@@ -192,6 +192,37 @@ class DirectShardAccessTest {
     }
 
     @Test
+    void aTrackedCollectionCannotBeRemovedEvenIfItIsWhole() {
+        var routed = console.client.getDatabase("tracked");
+        routed.getCollection("plain").insertOne(new Document());
+        console.admin.run("{shardCollection: 'tracked.c', key: {_id: 1}}");
+        routed.getCollection("c").insertOne(new Document());
+        String primary = console.client
+                .getDatabase("config")
+                .getCollection("databases")
+                .find(new Document("_id", "tracked"))
+                .first()
+                .getString("primary");
+        MongoClient client = direct(primary.equals("shard0") ? 0 : 1, "tracked");
+        """
+        {drop: 'c'}
+        {dropDatabase: 1}
+        {convertToCapped: 'c', size: 4096}
+        {aggregate: 'plain', pipeline: [{$out: 'c'}], cursor: {}}
+        {renameCollection: 'tracked.c', to: 'tracked.renamed'}
+        {renameCollection: 'tracked.plain', to: 'tracked.c', dropTarget: true}
+        """.lines().forEach(command -> assertRejected(
+                command,
+                () -> client.getDatabase(command.startsWith("{rename") ? "admin" : "tracked")
+                        .runCommand(Document.parse(command))));
+
+        var local = client.getDatabase("tracked");
+        local.runCommand(Document.parse("{aggregate: 'plain', pipeline: [{$merge: 'c'}], cursor: {}}"));
+        local.getCollection("plain").drop();
+        assertThat(routed.getCollection("c").countDocuments()).isEqualTo(2);
+    }
+
+    @Test
     void databasesCannotBeCreatedOrUsedAfterTheyMove() {
         MongoClient client = direct(0, "databases");
         assertRejected(client, "{insert: 'c', documents: [{}], $db: 'fresh'}");
