@@ -128,7 +128,22 @@ final class FeedSet {
     /** Fails before the stream returns events among which those of a removed shard are missing. */
     private void checkNoShardWasRemoved(ShardFeed catalog) {
         Set<ShardId> addedLater = new HashSet<>();
-        for (RawDocument event : catalog.buffered()) {
+        List<RawDocument> events = catalog.buffered();
+        ResumeToken end = catalog.batchEnd();
+        checkRemovals(events, addedLater);
+        // A batch that is not full ends at the present.
+        while (events.size() >= ShardFeed.BATCH_SIZE) {
+            ShardFeed page =
+                    factory.open(Set.of(Shards.CATALOG), end, Optional.empty()).getFirst();
+            events = page.buffered();
+            end = page.batchEnd();
+            page.close();
+            checkRemovals(events, addedLater);
+        }
+    }
+
+    private void checkRemovals(List<RawDocument> events, Set<ShardId> addedLater) {
+        for (RawDocument event : events) {
             switch (PlacementEvent.parse(event, routing.collection()).orElse(null)) {
                 case PlacementEvent.ShardAdded added -> addedLater.add(added.shard());
                 case PlacementEvent.ShardRemoved(ShardId shard) -> {

@@ -120,6 +120,11 @@ class StreamsFromReplicaSetTest {
                                 .watch()
                                 .resumeAfter(routed.getLast().getResumeToken()));
 
+                // These put the removal beyond the first batch of the catalog's events.
+                for (int size = 1; size <= 110; size++) {
+                    new Admin(client)
+                            .run(new Document("configureCollectionBalancing", "d.c").append("chunkSize", size));
+                }
                 new Admin(client).run("{balancerStart: 1}");
                 Awaiting.await(() -> new Admin(client)
                         .run("{removeShard: 'first'}")
@@ -127,6 +132,13 @@ class StreamsFromReplicaSetTest {
                         .equals("completed"));
                 assertFails(
                         data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ChangeStreamHistoryLost");
+                for (var event : List.of(old.getFirst(), late.getLast())) {
+                    assertThatThrownBy(() -> data(client)
+                                    .watch()
+                                    .startAtOperationTime(event.getClusterTime())
+                                    .first())
+                            .hasMessageContaining("ChangeStreamHistoryLost");
+                }
             }
         }
     }
