@@ -1,5 +1,6 @@
 package io.ostraka.router.watch;
 
+import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Generation;
@@ -19,7 +20,11 @@ import org.jspecify.annotations.NullMarked;
 /** A write on the config servers that can change which shards a stream must read. */
 @NullMarked
 sealed interface PlacementEvent {
-    record ShardAdded(ShardId shard, long topologyTime) implements PlacementEvent {}
+    record ShardAdded(ShardId shard, long topologyTime) implements PlacementEvent {
+        boolean isAfter(ResumeToken position) {
+            return Long.compareUnsigned(topologyTime, position.time()) > 0;
+        }
+    }
 
     record ShardRemoved(ShardId shard) implements PlacementEvent {}
 

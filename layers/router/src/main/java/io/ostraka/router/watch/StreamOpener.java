@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ReadTimes;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -29,7 +30,9 @@ public final class StreamOpener {
         BsonTimestamp seen = times.afterClient(operation);
         StreamRouting routing = new StreamRouting(services, spec.stage(), spec.condition(), operation);
         // The cluster continues the history of its first shard.
-        Optional<PlacementEvent.ShardAdded> first = spec.stage().start().map(_ -> routing.oldestShard(operation));
+        List<PlacementEvent.ShardAdded> shards =
+                spec.stage().start().isPresent() ? routing.shardsByAge(operation) : List.of();
+        Optional<PlacementEvent.ShardAdded> first = shards.stream().findFirst();
         Optional<ResumeToken> given = spec.stage()
                 .start()
                 .map(token -> token.assignedTo(first.orElseThrow().shard().name()));
@@ -46,15 +49,12 @@ public final class StreamOpener {
                     first.orElseThrow(),
                     start.time());
         }
+        if (given.isPresent() && start.kind() == ResumeToken.Kind.HIGH_WATER) {
+            new LaterShards(services, factory, spec.stage()).check(shards, start, operation);
+        }
         return new ClusterStream(
                 FeedSet.open(
-                        factory,
-                        routing,
-                        target,
-                        start,
-                        now,
-                        first.filter(added -> Long.compareUnsigned(start.time(), added.topologyTime()) < 0),
-                        operation),
+                        factory, routing, target, start, now, first.filter(added -> added.isAfter(start)), operation),
                 spec,
                 start,
                 services.time());

@@ -15,6 +15,7 @@ import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.EventTargeter;
 import java.util.Comparator;
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -95,20 +96,24 @@ final class StreamRouting {
         return shardsAt(time, new GetShardsRequest(), operation);
     }
 
-    /** Returns the current shard that was added first. Throws ShardNotFound if there is none. */
-    PlacementEvent.ShardAdded oldestShard(Operation operation) {
-        return services
-                .shards()
-                .requestPlacement(new GetShardsRequest().toBson(), operation)
-                .getArray("shards")
-                .stream()
-                .map(BsonValue::asDocument)
-                .map(row -> new PlacementEvent.ShardAdded(
-                        new ShardId(row.getString("_id").getValue()), PlacementEvent.topologyTime(row)))
-                .min(Comparator.comparing(PlacementEvent.ShardAdded::topologyTime, Long::compareUnsigned))
-                .orElseThrow(
-                        () -> ErrorCode.SHARD_NOT_FOUND.because(
-                                "Cannot resume a change stream: the cluster has no shard. Add the replica set with sh.addShard() first."));
+    /** Returns the current shards, oldest first. Throws ShardNotFound if there is none. */
+    List<PlacementEvent.ShardAdded> shardsByAge(Operation operation) {
+        List<PlacementEvent.ShardAdded> shards =
+                services
+                        .shards()
+                        .requestPlacement(new GetShardsRequest().toBson(), operation)
+                        .getArray("shards")
+                        .stream()
+                        .map(BsonValue::asDocument)
+                        .map(row -> new PlacementEvent.ShardAdded(
+                                new ShardId(row.getString("_id").getValue()), PlacementEvent.topologyTime(row)))
+                        .sorted(Comparator.comparing(PlacementEvent.ShardAdded::topologyTime, Long::compareUnsigned))
+                        .toList();
+        if (shards.isEmpty()) {
+            throw ErrorCode.SHARD_NOT_FOUND.because(
+                    "Cannot resume a change stream: the cluster has no shard. Add the replica set with sh.addShard() first.");
+        }
+        return shards;
     }
 
     /** Whether a shard still exists, and was not added after a time. */

@@ -143,6 +143,32 @@ class StreamsFromReplicaSetTest {
         }
     }
 
+    @Test
+    void aStreamDoesNotSkipTheEventsOfDataThatALaterShardBrought(@TempDir Path folder) {
+        try (ClusterByHand cluster = new ClusterByHand(folder, 1);
+                MongoClient client = cluster.client()) {
+            Admin admin = new Admin(client);
+            admin.run("{transitionFromDedicatedConfigServer: 1}");
+            String host = cluster.set(MemberProcess.Kind.SHARD, "rs", 1).getFirst();
+            List<ChangeStreamDocument<Document>> old;
+            try (MongoClient direct = ClusterByHand.direct(host)) {
+                var start = new Admin(direct).run("{ping: 1}").get("operationTime", BsonTimestamp.class);
+                insert(direct, 1);
+                old = through(1, data(direct).watch().startAtOperationTime(start));
+            }
+            admin.run(new Document("addShard", "rs/" + host));
+            insert(client, LAST);
+
+            BsonTimestamp time = old.getFirst().getClusterTime();
+            for (var stream :
+                    List.of(data(client).watch(), client.getDatabase("d").watch(), client.watch())) {
+                assertFails(stream.startAtOperationTime(time), "ChangeStreamHistoryLost");
+            }
+            assertFails(data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ChangeStreamHistoryLost");
+            assertFrom(LAST, data(client).watch().startAtOperationTime(new BsonTimestamp(time.getValue() + 1)));
+        }
+    }
+
     /** The catalog of that time has no database, which must not pass for an empty one. */
     private static void assertNoSnapshotAt(BsonTimestamp time, MongoClient client) {
         for (Document command : List.of(new Document("find", "c"), new Document("snapshotCatalog", 1))) {
