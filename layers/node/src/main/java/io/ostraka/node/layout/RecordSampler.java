@@ -56,15 +56,19 @@ public final class RecordSampler {
         }
     }
 
+    /** A number without a record is drawn again. If too few have one, later draws take the next record, which favors sparse ranges. */
     private void drawByNumber(RecordsByNumber numbers, int count, LongSupplier random, Predicate<RawDocument> accept) {
-        long last = Math.max(1, numbers.last());
-        // The first record after a gap is hit more often than others, so it must not count twice.
+        long first = numbers.first();
+        long span = numbers.last() - first + 1;
+        int exactDraws = DRAWS_PER_SAMPLE * count;
         Set<RecordId> seen = new HashSet<>();
         // An iterator keeps the sample out of the record cache.
         try (Rows rows = collection.records().rows(collection.snapshot())) {
-            for (int draws = 0, accepted = 0; draws < DRAWS_PER_SAMPLE * count && accepted < count; draws++) {
-                Optional<RecordId> id = numbers.from(1 + Math.floorMod(random.getAsLong(), last));
+            for (int draws = 0, accepted = 0; draws < 2 * exactDraws && accepted < count; draws++) {
+                long number = first + Math.floorMod(random.getAsLong(), span);
+                Optional<RecordId> id = numbers.from(number);
                 if (id.isPresent()
+                        && (id.get().number() == number || draws >= exactDraws)
                         && seen.add(id.get())
                         && rows.seek(collection.records().key(id.get()))
                         && accept.test(RawDocument.of(rows.value()))) {
