@@ -277,7 +277,8 @@ final class SortedClone implements AutoCloseable {
             }
         }
         stopSorting();
-        throw ErrorCode.TEMPORARILY_UNAVAILABLE.because("The clone into '%s' restarts without sorting", copy);
+        throw ErrorCode.TEMPORARILY_UNAVAILABLE.because(
+                "The temporary files for sorting '%s' failed; see the shard's log", copy);
     }
 
     private void stopSorting() {
