@@ -14,6 +14,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
+import java.util.concurrent.atomic.AtomicReference;
 
 /**
  * Runs the threads of a simulated world one at a time, in an order that a seed draws, and moves their clock on when all of them
@@ -60,6 +61,8 @@ final class Scheduler implements Executor, Clock {
     /** Read and written by one thread at a time; which, changes. */
     private final AtomicLong nanos = new AtomicLong(1);
 
+    private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
+
     private long numbers;
     private long steps;
 
@@ -86,10 +89,22 @@ final class Scheduler implements Executor, Clock {
         for (int i = 0; i < SHUTDOWN_STEPS && hasReadyThreads(); i++) {
             step();
         }
+        if (failure.get() != null) {
+            AssertionError failed = new AssertionError("A simulated server failed: " + failure.get(), failure.get());
+            if (ended.isCompletedExceptionally()) {
+                failed.addSuppressed(ended.exceptionNow());
+            }
+            throw failed;
+        }
         if (ended.isCompletedExceptionally() && ended.exceptionNow() instanceof AssertionError failed) {
             throw failed;
         }
         ended.join();
+    }
+
+    /** Makes the run fail with this cause when its main thread ends. The first cause counts. */
+    void fail(RuntimeException cause) {
+        failure.compareAndSet(null, cause);
     }
 
     /** Starts a thread of the world from outside. */

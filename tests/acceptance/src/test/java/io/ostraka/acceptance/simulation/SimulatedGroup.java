@@ -118,7 +118,15 @@ final class SimulatedGroup implements ReplicaGroup {
                 loggedBytes += proposal.length;
             }
         }
-        List<Long> results = state.apply(entries);
+        List<Long> results;
+        try {
+            results = state.apply(entries);
+        } catch (RuntimeException e) {
+            // Proposals without an outcome would keep their locks, and the run would end only at its time limit.
+            world.fail(e);
+            batch.forEach(each -> each.outcome.completeExceptionally(e));
+            return;
+        }
         int from = 0;
         for (Proposed each : batch) {
             int to = from + each.proposals.size();
