@@ -19,6 +19,7 @@ import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Executors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
@@ -156,8 +157,9 @@ class StreamsFromReplicaSetTest {
                 insert(direct, 1);
                 old = through(1, data(direct).watch().startAtOperationTime(start));
             }
-            admin.run(new Document("addShard", "rs/" + host));
+            BsonTimestamp lastWrite = addShardDuringWrites(client, host);
             insert(client, LAST);
+            assertFails(client.getDatabase("d").watch().startAtOperationTime(lastWrite), "ChangeStreamHistoryLost");
 
             BsonTimestamp time = old.getFirst().getClusterTime();
             for (var stream :
@@ -166,6 +168,30 @@ class StreamsFromReplicaSetTest {
             }
             assertFails(data(client).watch().resumeAfter(old.getFirst().getResumeToken()), "ChangeStreamHistoryLost");
             assertFrom(LAST, data(client).watch().startAtOperationTime(new BsonTimestamp(time.getValue() + 1)));
+        }
+    }
+
+    /** Returns the time of the replica set's last insert before it became a shard. */
+    private static BsonTimestamp addShardDuringWrites(MongoClient client, String host) {
+        try (MongoClient direct = ClusterByHand.direct(host);
+                var executor = Executors.newSingleThreadExecutor()) {
+            var adding = executor.submit(() -> new Admin(client).run(new Document("addShard", "rs/" + host)));
+            for (int id = 0; !adding.isDone(); id++) {
+                direct.getDatabase("d").getCollection("busy").insertOne(new Document("_id", -id));
+            }
+            Object added = client.getDatabase("config")
+                    .getCollection("shards")
+                    .find(new Document("_id", "rs"))
+                    .first()
+                    .get("topologyTime");
+            return direct.getDatabase("local")
+                    .getCollection("oplog.rs")
+                    .find(new Document("op", "i")
+                            .append("ns", new Document("$in", List.of("d.c", "d.busy")))
+                            .append("ts", new Document("$lt", added)))
+                    .sort(new Document("$natural", -1))
+                    .first()
+                    .get("ts", BsonTimestamp.class);
         }
     }
 

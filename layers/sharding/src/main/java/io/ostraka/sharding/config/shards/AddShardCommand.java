@@ -397,10 +397,13 @@ public final class AddShardCommand extends DeclaredCommand<AddShardCommand.Reque
                     services.store().tick(),
                     1);
             changes.add(new CatalogStore.Change.Put(ClusterCatalog.DATABASES, row.toBson()));
-            changes.add(services.catalog().history().of(database, List.of(joining.id)));
         }
         upgradeFormat(joining, operation);
         List<String> unused = joined(joining, false, operation);
+        // These times must directly precede the topology time: a stream that starts in between skips events.
+        for (String database : databases) {
+            changes.add(services.catalog().history().of(database, List.of(joining.id)));
+        }
         ShardRow shard = newRow(joining, operation);
         if (!zones.isEmpty()) {
             shard.document().put("tags", zones);
