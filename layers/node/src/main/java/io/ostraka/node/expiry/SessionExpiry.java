@@ -44,7 +44,6 @@ public final class SessionExpiry {
     public void run(Operation operation) {
         long before = clock.wallMillis() - RETENTION.toMillis();
         deleteRecords(before, operation);
-        // The decisions of prepared transactions can go once no remaining snapshot precedes them.
         OutcomeCleaner cleaner = new OutcomeCleaner(units);
         while (cleaner.deleteBatch(before, operation) > 0) {
             operation.checkAlive();
