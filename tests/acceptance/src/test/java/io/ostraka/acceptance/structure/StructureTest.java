@@ -36,10 +36,16 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.DynamicTest;
+import org.junit.jupiter.api.Nested;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.TestFactory;
+import org.junit.jupiter.api.TestInstance;
 
-/** Rules about classes; Maven holds the arrows between modules. */
+/**
+ * Rules about classes; Maven holds the arrows between modules. Importing the classes takes seconds and much of the heap,
+ * so all rules run within this class, in one JVM, and no static field keeps the result.
+ */
+@TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class StructureTest {
     /** Packages whose subpackages must be free of cycles. */
     private static final String[] MODULES = {
@@ -66,13 +72,13 @@ class StructureTest {
 
     private static final String RATIS_PATCHES = "io.ostraka.replication.raft.patch";
 
-    static final JavaClasses CLASSES = new ClassFileImporter()
+    private final JavaClasses classes = new ClassFileImporter()
             .importPaths(Stream.of(CHECKED.split(" "))
                     .map(module -> Path.of(Modules.directory(module), "target", "classes"))
                     .toList());
 
     /** One dependency for each pair of an origin and a target package. */
-    private static final Map<List<String>, Dependency> DEPENDENCIES = CLASSES.stream()
+    private final Map<List<String>, Dependency> dependencies = classes.stream()
             .flatMap(type -> type.getDirectDependenciesFromSelf().stream())
             .collect(Collectors.toMap(
                     each -> List.of(
@@ -81,10 +87,24 @@ class StructureTest {
                     each -> each,
                     (first, _) -> first));
 
+    @Nested
+    class PlacementOwner extends PlacementOwnerRules {
+        PlacementOwner() {
+            super(classes);
+        }
+    }
+
+    @Nested
+    class Router extends RouterRules {
+        Router() {
+            super(classes);
+        }
+    }
+
     /** Two threads deadlock if one starts to initialize the type and the other its subtype. */
     @Test
     void noStaticInitializerUsesItsOwnSubtype() {
-        assertThat(CLASSES.stream()
+        assertThat(classes.stream()
                         .filter(StructureTest::isInitializedBeforeSubtypes)
                         .flatMap(type -> type.getStaticInitializer().stream())
                         .flatMap(initializer -> initializer.getAccessesFromSelf().stream())
@@ -182,7 +202,7 @@ class StructureTest {
                 .map(module -> slices().matching("io.ostraka." + module + ".(*)..")
                         .should()
                         .beFreeOfCycles())
-                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES)));
+                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes)));
         ArchRule writers = noClasses()
                 .that()
                 .resideOutsideOfPackages(
@@ -206,17 +226,17 @@ class StructureTest {
                                         upperLayersIgnoreTheStoredLayout(),
                                         memberIsNotAServiceLocator(),
                                         requirementsAreDeclaredOnce())
-                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(CLASSES))))
+                                .map(rule -> DynamicTest.dynamicTest(rule.getDescription(), () -> rule.check(classes))))
                 .flatMap(rules -> rules);
     }
 
     /** Matches each pair of packages once. An ArchUnit rule would match every single dependency, which takes far longer. */
-    private static DynamicTest only(String library, String... packages) {
+    private DynamicTest only(String library, String... packages) {
         PackageMatcher target = PackageMatcher.of(library);
         PackageMatchers allowed = PackageMatchers.of(packages);
         return DynamicTest.dynamicTest(
                 "only " + String.join(", ", packages) + " reach " + library,
-                () -> assertThat(DEPENDENCIES.values().stream()
+                () -> assertThat(dependencies.values().stream()
                                 .filter(each -> target.matches(
                                                 each.getTargetClass().getPackageName())
                                         && !allowed.test(each.getOriginClass().getPackageName()))

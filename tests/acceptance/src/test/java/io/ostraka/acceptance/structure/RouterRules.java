@@ -3,13 +3,20 @@ package io.ostraka.acceptance.structure;
 import static com.tngtech.archunit.lang.syntax.ArchRuleDefinition.noClasses;
 
 import com.tngtech.archunit.base.DescribedPredicate;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
 import org.junit.jupiter.api.Test;
 
 /** Keeps the routing of reads and writes in the planner and its executors. */
-class RouterStructureTest {
+abstract class RouterRules {
+    private final JavaClasses classes;
+
+    RouterRules(JavaClasses classes) {
+        this.classes = classes;
+    }
+
     private static final String COMMANDS =
             "(Find|Count|Distinct|Aggregate|FindAndModify|Explain)OnCluster|WriteCommands|PipelineRunner";
 
@@ -30,7 +37,7 @@ class RouterStructureTest {
                         "adds shard versions",
                         access -> access.getTargetOwner().isEquivalentTo(Routing.class)
                                 && access.getName().equals("addVersions")))
-                .check(StructureTest.CLASSES);
+                .check(classes);
     }
 
     @Test
@@ -44,7 +51,7 @@ class RouterStructureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .resideInAPackage("io.ostraka.router.target")
-                .check(StructureTest.CLASSES);
+                .check(classes);
     }
 
     @Test
@@ -58,7 +65,7 @@ class RouterStructureTest {
                 .orShould()
                 .dependOnClassesThat()
                 .belongToAnyOf(RoutingCache.class)
-                .check(StructureTest.CLASSES);
+                .check(classes);
     }
 
     private static String named(String simpleNames) {

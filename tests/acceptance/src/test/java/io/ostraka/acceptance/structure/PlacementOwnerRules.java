@@ -3,6 +3,7 @@ package io.ostraka.acceptance.structure;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.tngtech.archunit.core.domain.JavaAccess;
+import com.tngtech.archunit.core.domain.JavaClasses;
 import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.write.AtomicWrite;
@@ -13,11 +14,17 @@ import java.util.stream.Stream;
 import org.junit.jupiter.api.Test;
 
 /** One class changes the state of a shard's collections. */
-class PlacementOwnerTest {
+abstract class PlacementOwnerRules {
+    private final JavaClasses classes;
+
+    PlacementOwnerRules(JavaClasses classes) {
+        this.classes = classes;
+    }
+
     /** Returns the names of the classes that use one of a type's members. */
-    private static Stream<String> users(Class<?> type, String... members) {
+    private Stream<String> users(Class<?> type, String... members) {
         Set<String> names = Set.of(members);
-        return StructureTest.CLASSES.get(type).getAccessesToSelf().stream()
+        return classes.get(type).getAccessesToSelf().stream()
                 .filter(access -> names.contains(access.getName()))
                 .map(JavaAccess::getOriginOwner)
                 .map(origin -> origin.getName())
