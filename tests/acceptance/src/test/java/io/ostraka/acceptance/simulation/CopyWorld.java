@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.acceptance.support.TestSize;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.charset.StandardCharsets;
@@ -20,14 +22,26 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record CopyWorld(World world, Scheduler scheduler, LossyNetwork network, Client client, int shards) {
     static void simulate(int shards, Mutant mutant, Consumer<CopyWorld> scenario) {
+        simulate(shards, mutant, Balancer.Limits.DEFAULT, scenario);
+    }
+
+    static void simulate(int shards, Mutant mutant, Balancer.Limits balancer, Consumer<CopyWorld> scenario) {
         long seed = TestSize.seed(1);
         Scheduler scheduler = new Scheduler(seed);
         LossyNetwork network = new LossyNetwork(scheduler, seed, 0, 0);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 WorldFolder folder = new WorldFolder()) {
             scheduler.run(() -> {
-                try (World world =
-                        new World(scheduler, new Random(seed), network, folder.path(), resources, mutant, shards)) {
+                try (World world = new World(
+                        scheduler,
+                        new Random(seed),
+                        network,
+                        folder.path(),
+                        resources,
+                        mutant,
+                        shards,
+                        MemberProcess.Kind.SHARD,
+                        balancer)) {
                     CopyWorld cluster = new CopyWorld(world, scheduler, network, world.client(), shards);
                     cluster.admin("{balancerStop: 1}");
                     cluster.admin("{enableSharding: 'd', primaryShard: 'shard0'}");

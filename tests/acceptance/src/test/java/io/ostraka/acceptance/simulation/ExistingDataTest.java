@@ -4,6 +4,7 @@ import static io.ostraka.acceptance.simulation.CopyWorld.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.protocol.ChunkRequests.ChunkSizesRequest;
 import io.ostraka.sharding.protocol.MigrationReplies.ChunkSizesReply;
 import java.time.Duration;
@@ -66,7 +67,12 @@ class ExistingDataTest {
 
     @Test
     void theAutoMergerCountsOnlyTheChunksThatItMerges() {
-        CopyWorld.simulate(1, Mutant.NONE, cluster -> {
+        // One round of the auto-merger, as soon as the chunks have settled.
+        Balancer.Limits usual = Balancer.Limits.DEFAULT;
+        Duration interval = usual.settled().plusMinutes(1);
+        var limits =
+                new Balancer.Limits(usual.afterWork(), usual.idle(), interval, usual.settled(), usual.indexLooks());
+        CopyWorld.simulate(1, Mutant.NONE, limits, cluster -> {
             load(cluster, 60_000, 10);
             cluster.admin(SHARD);
             cluster.pause(Duration.ofSeconds(5));
@@ -96,7 +102,7 @@ class ExistingDataTest {
                 }
             });
             cluster.admin("{balancerStart: 1}");
-            cluster.pause(Duration.ofMinutes(61));
+            cluster.pause(interval.plusMinutes(1));
             assertThat(chunks(cluster).size()).isBetween(chunks, chunks + 1);
             assertThat(counted).hasSizeBetween(2, 3);
         });

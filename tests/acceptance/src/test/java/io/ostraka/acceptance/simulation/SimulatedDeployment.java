@@ -3,6 +3,7 @@ package io.ostraka.acceptance.simulation;
 import io.ostraka.acceptance.faults.LossyNetwork;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.transport.Transport;
@@ -43,7 +44,8 @@ public final class SimulatedDeployment implements Deployment {
                         resources,
                         mutant,
                         REPLICA_SETS.size() - 1,
-                        asReplicaSet ? MemberProcess.Kind.ALONE : MemberProcess.Kind.SHARD)) {
+                        asReplicaSet ? MemberProcess.Kind.ALONE : MemberProcess.Kind.SHARD,
+                        Balancer.Limits.DEFAULT)) {
                     workload.accept(new SimulatedDeployment(world, network, !asReplicaSet));
                 }
             });

@@ -58,6 +58,7 @@ final class World implements AutoCloseable {
     private final Random random;
     private final Path folder;
     private final StorageResources resources;
+    private final Balancer.Limits balancer;
     private final Story story;
     private final LossyNetwork network;
     private final Failures failures;
@@ -81,7 +82,16 @@ final class World implements AutoCloseable {
             StorageResources resources,
             Mutant mutant,
             int shards) {
-        this(scheduler, random, network, folder, resources, mutant, shards, MemberProcess.Kind.SHARD);
+        this(
+                scheduler,
+                random,
+                network,
+                folder,
+                resources,
+                mutant,
+                shards,
+                MemberProcess.Kind.SHARD,
+                Balancer.Limits.DEFAULT);
     }
 
     /** If the first shard starts as a plain replica set, no shard is added to the cluster. */
@@ -93,7 +103,9 @@ final class World implements AutoCloseable {
             StorageResources resources,
             Mutant mutant,
             int shards,
-            MemberProcess.Kind firstShardKind) {
+            MemberProcess.Kind firstShardKind,
+            Balancer.Limits balancer) {
+        this.balancer = balancer;
         this.firstShardKind = firstShardKind;
         this.scheduler = scheduler;
         story = new Story(scheduler);
@@ -166,7 +178,7 @@ final class World implements AutoCloseable {
                         resources,
                         OplogTruncator.Limits.DEFAULT,
                         0,
-                        Balancer.Limits.DEFAULT,
+                        balancer,
                         (_, state, noOp, _) -> {
                             SimulatedGroup group = new SimulatedGroup(state, noOp, scheduler, random);
                             if (index < groups.size()) {
