@@ -4,12 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
-import com.mongodb.MongoSocketReadTimeoutException;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
+import io.ostraka.acceptance.reference.Server;
 import io.ostraka.acceptance.support.SharedCluster;
+import java.net.SocketException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.ExecutionException;
@@ -17,6 +17,7 @@ import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import org.bson.BsonDocument;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -109,17 +110,16 @@ class KilledOperationsTest {
         await("late", false);
         String comment = "left";
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
-            // A driver that loses its patience closes the connection.
-            MongoClient leaving = MongoClients.create(shared.cluster().connectionString(1) + "?socketTimeoutMS=5000");
-            Future<Document> query =
-                    threads.submit(() -> leaving.getDatabase("killed").runCommand(work(comment)));
-            await(comment, true);
+            Future<BsonDocument> query;
+            // A driver closes the connection when its socket timeout expires.
+            try (Server leaving = new Server(shared.cluster().connectionString(1), "killed")) {
+                query = threads.submit(() -> leaving.run(work(comment).toBsonDocument()));
+                await(comment, true);
+                assertThat(query).isNotDone();
+            }
             assertThatThrownBy(() -> query.get(ENDS_SECONDS, TimeUnit.SECONDS))
-                    .isInstanceOfSatisfying(
-                            ExecutionException.class,
-                            e -> assertThat(e.getCause()).isInstanceOf(MongoSocketReadTimeoutException.class));
+                    .hasRootCauseInstanceOf(SocketException.class);
             await(comment, false);
-            leaving.close();
         }
     }
 }
