@@ -97,17 +97,21 @@ class ConfigOutageTest {
 
     @Test
     void aRouterDoesNotReturnToUsersOlderThanItHasSeen() throws IOException {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(SETTINGS.withShards(1));
-                MongoClient setup = MongoClients.create(cluster.connectionString())) {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(SETTINGS.withShards(1))) {
             ClusterFaults faults = cluster.faults();
-            Admin admin = new Admin(setup);
-            admin.run("{createUser: 'app', pwd: 'secret', roles: ['root']}");
-            awaitReplication(cluster.configConnectionString());
-            String configServers =
-                    admin.run("{getShardMap: 1}").get("map", Document.class).getString("config");
-            String outdated = secondaries(faults, "config").getFirst();
-            faults.stop(outdated);
-            admin.run("{dropUser: 'app'}");
+            String configServers;
+            String outdated;
+            // Without config servers, the driver would wait 15 seconds to end this client's sessions.
+            try (MongoClient setup = MongoClients.create(cluster.connectionString())) {
+                Admin admin = new Admin(setup);
+                admin.run("{createUser: 'app', pwd: 'secret', roles: ['root']}");
+                awaitReplication(cluster.configConnectionString());
+                configServers =
+                        admin.run("{getShardMap: 1}").get("map", Document.class).getString("config");
+                outdated = secondaries(faults, "config").getFirst();
+                faults.stop(outdated);
+                admin.run("{dropUser: 'app'}");
+            }
             faults.stop("config");
             faults.restart(outdated);
 
