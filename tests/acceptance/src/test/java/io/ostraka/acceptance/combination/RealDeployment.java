@@ -5,6 +5,7 @@ import static io.ostraka.acceptance.combination.Json.json;
 import io.ostraka.acceptance.simulation.Deployment;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Closing;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
@@ -245,7 +246,7 @@ final class RealDeployment implements Deployment, AutoCloseable {
     @Override
     public void close() {
         routers.forEach(RouterProcess::close);
-        sets.values().forEach(members -> members.forEach(MemberProcess::close));
+        Closing.inParallel(sets.values().stream().flatMap(List::stream).toList(), MemberProcess::close);
         resources.close();
     }
 }

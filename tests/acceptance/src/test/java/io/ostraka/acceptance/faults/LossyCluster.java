@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.faults;
 
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Closing;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
@@ -111,7 +112,7 @@ final class LossyCluster implements AutoCloseable {
     @Override
     public void close() {
         routers.forEach(RouterProcess::close);
-        members.forEach(MemberProcess::close);
+        Closing.inParallel(members, MemberProcess::close);
         resources.close();
     }
 }

@@ -4,6 +4,7 @@ import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Closing;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.file.Directories;
@@ -186,7 +187,7 @@ final class LocalMembers implements AutoCloseable {
 
     @Override
     public void close() {
-        started.forEach(Node::close);
+        Closing.inParallel(started, Node::close);
         resources.forEach(StorageResources::close);
     }
 }

@@ -4,6 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Closing;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.storage.StorageLimits;
@@ -13,9 +14,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ExecutorService;
-import java.util.concurrent.Executors;
 import java.util.stream.Collectors;
 import org.bson.Document;
 
@@ -111,13 +109,7 @@ final class Members implements AutoCloseable {
 
     @Override
     public void close() {
-        // Closing a Raft log takes up to a second.
-        try (ExecutorService closers = Executors.newCachedThreadPool()) {
-            processes.stream()
-                    .map(process -> CompletableFuture.runAsync(process::close, closers))
-                    .toList()
-                    .forEach(CompletableFuture::join);
-        }
+        Closing.inParallel(processes, MemberProcess::close);
         resources.close();
     }
 }

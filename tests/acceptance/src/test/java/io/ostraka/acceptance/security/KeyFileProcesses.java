@@ -8,6 +8,7 @@ import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ChildProcess;
+import io.ostraka.acceptance.support.Closing;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
@@ -121,7 +122,7 @@ final class KeyFileProcesses implements AutoCloseable {
     @Override
     public void close() {
         shutdown.forEach(Runnable::run);
-        replicaSets.values().forEach(members -> members.forEach(MemberProcess::close));
+        Closing.inParallel(replicaSets.values().stream().flatMap(List::stream).toList(), MemberProcess::close);
         resources.close();
     }
 }

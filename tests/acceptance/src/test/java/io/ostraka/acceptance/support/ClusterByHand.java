@@ -171,7 +171,7 @@ public final class ClusterByHand implements AutoCloseable {
     @Override
     public void close() {
         routers.forEach(RouterProcess::close);
-        sets.values().forEach(set -> set.forEach(MemberProcess::close));
+        Closing.inParallel(sets.values().stream().flatMap(List::stream).toList(), MemberProcess::close);
         resources.close();
     }
 
