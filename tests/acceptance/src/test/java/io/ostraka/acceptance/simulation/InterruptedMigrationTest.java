@@ -8,9 +8,11 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.Incoming;
 import io.ostraka.wire.transport.FrameException;
+import java.nio.charset.StandardCharsets;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -19,6 +21,8 @@ import org.junit.jupiter.api.Test;
 @NullMarked
 class InterruptedMigrationTest {
     private static final String CATCH_UP = "_shardsvrMoveRows";
+    private static final String COMMIT = "_configsvrCommitMove";
+    private static final String REPORT_COMMIT = "_shardsvrReceived";
     private static final String MOVE = "{moveChunk: 'd.c', find: {k: 1}, to: 'shard1', _waitForDelete: true}";
     private static final String INSERT = "{insert: 'c', documents: [{_id: 1, k: 1}, {_id: 2, k: 2}]}";
 
@@ -84,6 +88,73 @@ class InterruptedMigrationTest {
             });
             assertThat(ids(cluster.client())).containsExactly(1, 2);
         });
+    }
+
+    @Test
+    void aRejectedCommitAbortsTheMigrationAndReleasesTheRange() {
+        CopyWorld.simulate(2, Mutant.NONE, cluster -> {
+            var _ = createAndRecordRequests(cluster);
+            cluster.network().observe(frame -> {
+                if (mentions(frame, COMMIT)) {
+                    invalidateCommit(frame);
+                }
+            });
+
+            assertThatThrownBy(() -> cluster.admin(MOVE)).hasMessageContaining("detail");
+
+            assertOnlyOwner(cluster, 0);
+        });
+    }
+
+    @Test
+    void aRejectedRepetitionOfTheCommitDoesNotUndoIt() {
+        CopyWorld.simulate(2, Mutant.NONE, cluster -> {
+            var _ = createAndRecordRequests(cluster);
+            AtomicBoolean committed = new AtomicBoolean();
+            cluster.network().observe(frame -> {
+                if (mentions(frame, COMMIT) && !committed.getAndSet(true)) {
+                    // The config server precedes shard 0. The donor does not get this reply.
+                    var _ = cluster.world().clientOfShard(-1).once("admin", command(frame));
+                    invalidateCommit(frame);
+                }
+            });
+
+            cluster.admin(MOVE);
+
+            assertThat(committed).isTrue();
+            assertOnlyOwner(cluster, 1);
+        });
+    }
+
+    @Test
+    void aRecipientThatIsNotToldOfTheCommitKeepsTheRange() {
+        CopyWorld.simulate(2, Mutant.NONE, cluster -> {
+            var _ = createAndRecordRequests(cluster);
+
+            cluster.holding(REPORT_COMMIT, MOVE, () -> {
+                cluster.pause(Duration.ofSeconds(40));
+                Client recipient = cluster.world().clientOfShard(1);
+                assertThat(recipient.all("config", BsonDocument.parse("{find: 'receipts'}")))
+                        .isEmpty();
+                assertThat(ids(recipient)).containsExactly(1, 2);
+            });
+
+            assertOnlyOwner(cluster, 1);
+        });
+    }
+
+    /** Renames a required field, so that the config servers reject the request. */
+    private static void invalidateCommit(byte[] frame) {
+        frame[new String(frame, StandardCharsets.ISO_8859_1).indexOf("details") + "detail".length()] = '_';
+    }
+
+    /** Checks that the migration has ended, and that one shard has all documents and accepts writes. */
+    private static void assertOnlyOwner(CopyWorld cluster, int shard) {
+        cluster.world().settle();
+        assertThat(storedDocuments(cluster, 1 - shard)).isZero();
+        cluster.write("{insert: 'c', documents: [{_id: 3, k: 3}]}");
+        assertThat(storedDocuments(cluster, shard)).isEqualTo(3);
+        assertThat(ids(cluster.client())).containsExactly(1, 2, 3);
     }
 
     /** Creates the collection, and returns a list that collects the donors' requests to receive a range. */

@@ -14,6 +14,7 @@ import io.ostraka.node.transaction.OutcomeCleaner;
 import java.time.Duration;
 import java.util.List;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -93,6 +94,47 @@ class TransactionOutcomeTest {
             var _ = send(cluster.client(), 1, COMMIT);
 
             assertThat(keys(cluster, "{}")).containsExactly(-1, 1);
+        });
+    }
+
+    @Test
+    void aPrepareThatTimesOutAbortsTheTransaction() {
+        simulate(cluster -> {
+            insertOnBothShards(cluster.client(), 1);
+            AtomicBoolean delayed = new AtomicBoolean();
+            cluster.network().observe(frame -> {
+                if (mentions(frame, "prepareTransaction") && !delayed.getAndSet(true)) {
+                    cluster.pause(Duration.ofSeconds(61));
+                }
+            });
+
+            assertThatThrownBy(() -> cluster.client().once("admin", inSession(1, COMMIT), 120_000))
+                    .hasMessageContaining("did not all prepare within 60 seconds")
+                    .isInstanceOfSatisfying(
+                            CommandException.class,
+                            error -> assertThat(error.code()).isEqualTo(ErrorCode.NO_SUCH_TRANSACTION));
+
+            insertOnBothShards(cluster.client(), 2);
+            var _ = send(cluster.client(), 2, COMMIT);
+            assertThat(keys(cluster, "{}")).containsExactly(-1, 1);
+        });
+    }
+
+    @Test
+    void aTransactionOnOneShardCannotWriteToTheRangeOfAnother() {
+        simulate(cluster -> {
+            Client shard = cluster.world().clientOfShard(0);
+            assertFails(shard, 1, insert(1, START), ErrorCode.STALE_CONFIG);
+
+            cluster.write(insert(-1, "ordered: true"));
+            var _ = send(shard, 2, "{find: 'c', " + START + "}");
+            cluster.admin("{moveChunk: 'd.c', find: {k: -1}, to: 'shard1'}");
+            // The transaction's snapshot still has the document.
+            assertFails(
+                    shard,
+                    2,
+                    "{update: 'c', updates: [{q: {k: -1}, u: {$set: {a: 1}}}], autocommit: false}",
+                    ErrorCode.STALE_CONFIG);
         });
     }
 
@@ -227,9 +269,12 @@ class TransactionOutcomeTest {
         return json("{insert: 'c', documents: [{_id: %1$d, k: %1$d}], %2$s}", key, options);
     }
 
+    private static BsonDocument inSession(long number, String json) {
+        return BsonDocument.parse(json).append("lsid", SESSION).append("txnNumber", new BsonInt64(number));
+    }
+
     private static BsonDocument send(Client router, long number, String json) {
-        BsonDocument command =
-                BsonDocument.parse(json).append("lsid", SESSION).append("txnNumber", new BsonInt64(number));
+        BsonDocument command = inSession(number, json);
         return router.once(command.getFirstKey().endsWith("Transaction") ? "admin" : "d", command);
     }
 
