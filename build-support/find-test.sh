@@ -12,6 +12,11 @@ for name in "${names[@]}"; do
   method=${name#"${name%%#*}"}
   files=$(find {layers/*,server,tools/*,tests/*}/src -path '*/src/test/java/*' -path "*/${class//.//}.java" 2>/dev/null || true)
   [ -n "$files" ] || { echo "ostraka: no test class is named $class." >&2; exit 1; }
+  # Surefire ignores a misspelt method if another name matches.
+  IFS=+ read -ra methods <<< "${method#\#}"
+  for one in ${methods[@]+"${methods[@]}"}; do
+    grep -qE " ${one//\*/[A-Za-z0-9_]*}\(" $files || { echo "ostraka: $class has no method named $one." >&2; exit 1; }
+  done
   for file in $files; do
     modules+=${file%%/src/*}$'\n'
     # The class's tags, and those that stand between the previous blank line and a named method.

@@ -1,5 +1,6 @@
 #!/usr/bin/env bash
-# test-summary.sh LOG SECONDS ALLOW_SKIPPED: prints the time by group, the totals, and the commands that repeat failures.
+# test-summary.sh LOG SECONDS ALLOW_SKIPPED [PROPERTIES]: prints the time by group, the totals, and the commands that
+# repeat failures. PROPERTIES is appended to each command.
 set -euo pipefail
 
 # One line for each class: its name, seconds, tests, failures and skipped tests.
@@ -31,5 +32,5 @@ if [ -n "$skipped" ]; then
   fi
 fi
 awk '{ t += $3; bad += $4; s += $5 } END { printf "%d passed, %d failed, %d skipped\n", t - bad - s, bad, s }' <<< "$classes"
-grep -ao 'Repeat with: .*' "$1" | awk '!seen[$0]++' || true
+grep -ao 'Repeat with: .*' "$1" | PROPERTIES=${4:-} awk '!seen[$0]++ { print $0 ENVIRON["PROPERTIES"] }' || true
 exit "$status"

@@ -42,9 +42,12 @@ while [ $# -gt 0 ]; do
     --modules) modules=true ;;
     --coverage) coverage=true ;;
     --allow-skipped) allow_skipped=true ;;
+    # The value of a Maven option is no test's name.
+    -[DPTfls] | -gs | -pl | -rf | --activate-profiles | --threads | --file | --log-file | --settings | --projects | --resume-from)
+      extra+=("$1" "${2:-}"); shift ;;
     -*) extra+=("$1") ;;
-    # Maven's goals are in lower case, and the values of its options follow a Maven argument.
-    *[[:upper:]]*) if [ ${#extra[@]} = 0 ]; then name=${name:+$name,}$1; else extra+=("$1"); fi ;;
+    # Maven's phases are in lower case.
+    *[[:upper:]]*) name=${name:+$name,}$1 ;;
     *) extra+=("$1") ;;
   esac
   shift
@@ -105,6 +108,15 @@ if [ "$coverage" = true ]; then
 fi
 arguments+=(${extra[@]+"${extra[@]}"})
 
+# A property such as reference.cases changes what a seed draws, so the command that repeats a failure needs it too.
+properties=''
+for argument in ${extra[@]+"${extra[@]}"}; do
+  case $argument in
+    -Dtest=* | -Dsurefire.* | -Dseed=* | -D*.seed=* | -Dostraka.full=*) ;;
+    -D?*) properties+=$(printf ' %q' "$argument") ;;
+  esac
+done
+
 clients=0
 if [ "$modules" = true ] || [[ -n $name && $projects != *tests/* ]]; then
   : # Only the tests in tests/ start mongosh or the Node.js driver.
@@ -122,8 +134,10 @@ fi
 OSTRAKA_MAVEN=$(bash build-support/maven.sh) || exit
 export OSTRAKA_MAVEN
 huge_pages="-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off"
+# The summary reads Surefire's results from the output, even with -q.
+results=-Dorg.slf4j.simpleLogger.log.org.apache.maven.plugin.surefire=info
 maven() {
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages ${MAVEN_OPTS:-}" \
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseParallelGC -Xms512m $huge_pages $results ${MAVEN_OPTS:-}" \
     "$OSTRAKA_MAVEN" -B -ntp "$@"
 }
 
@@ -156,7 +170,7 @@ for ((run = 1; run <= repeat && status == 0; run++)); do
     wait "$linter" || lint=failed
     cat "$log.lint"
   fi
-  bash build-support/test-summary.sh "$log" "$SECONDS" "$allow_skipped" || status=1
+  bash build-support/test-summary.sh "$log" "$SECONDS" "$allow_skipped" "$properties" || status=1
   if [ "$status" = 0 ] && [ -n "$name" ] && ! grep -q 'Tests run: .* Time elapsed: ' "$log"; then
     echo "ostraka: no test of this suite matches $name."
     status=1

@@ -37,6 +37,8 @@ class TestCommandTest {
     @ParameterizedTest
     @CsvSource(delimiter = '|', textBlock = """
             NoSuchTest                              | no test class is named NoSuchTest
+            -o -Da=b NoSuchTest                     | no test class is named NoSuchTest
+            KeyRangesTest,SeededRaftTest#noSuch*    | SeededRaftTest has no method named noSuch*
             GeneratedCasesTest                      | needs --reference DIR
             KeyRangesTest --seed x                  | --seed needs
             KeyRangesTest --seed 9223372036854775808 | --seed needs
