@@ -60,7 +60,6 @@ done
 # The linter needs every module, and the checks would delay a single test.
 lint=false
 excluded=reference
-[ "$long" = true ] || excluded+=,long
 arguments=(-Dlint.skip)
 if [ -n "$name" ]; then
   found=$(bash build-support/find-test.sh "$name") || exit 2
@@ -99,7 +98,7 @@ elif [ "$long" = true ]; then
 else
   [ "$allow_skipped" = false ] || usage "--allow-skipped needs --long."
   allow_skipped=true
-  arguments+=(-T2 -Dtest.forks=3 -Dtest.excludedGroups="$excluded" -Dsurefire.timeout=2400)
+  arguments+=(-T2 -Dtest.forks=3 -Dtest.excludedGroups="$excluded,long" -Dsurefire.timeout=2400)
 fi
 [ -z "$seed" ] || arguments+=(-Dostraka.seed="$seed")
 if [ "$coverage" = true ]; then

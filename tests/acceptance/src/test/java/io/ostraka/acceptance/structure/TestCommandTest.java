@@ -51,6 +51,15 @@ class TestCommandTest {
         assertThat(run(2, ("build-support/test.sh " + arguments).split(" "))).contains(message);
     }
 
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            SeededRaftTest        | reference,long
+            SeededRaftTest#fresh* | reference
+            """)
+    void onlyALongTestEnablesTheLongSuite(String name, String excluded) throws Exception {
+        assertThat(run(1, "build-support/test.sh", name)).contains("-Dtest.excludedGroups=" + excluded + " ");
+    }
+
     @Test
     void aFailurePrintsItsMethodAndSeed() {
         assertThat(commandsOf("passes")).isEmpty();
@@ -84,7 +93,7 @@ class TestCommandTest {
                         Stream.concat(Stream.of("bash"), Stream.of(script)).toList())
                 .directory(new File("../.."))
                 .redirectErrorStream(true);
-        builder.environment().put("OSTRAKA_MAVEN", "false");
+        builder.environment().put("OSTRAKA_MAVEN", "echo");
         Process process = builder.start();
         String output = new String(process.getInputStream().readAllBytes(), StandardCharsets.UTF_8);
         assertThat(process.waitFor()).as(output).isEqualTo(status);
