@@ -18,6 +18,7 @@ import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.RepeatedTest;
+import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
 
 class DistributionTest {
@@ -60,7 +61,8 @@ class DistributionTest {
     }
 
     @RepeatedTest(50)
-    void asManyChunksAsAreWantedWhereTheSamplesSuffice() {
+    void asManyChunksAsAreWantedWhereTheSamplesSuffice(RepetitionInfo repetition) {
+        random.setSeed(seed + repetition.getCurrentRepetition());
         List<ReshardPlan.Part> parts = Distribution.of(
                 KEY,
                 6,
