@@ -19,6 +19,8 @@ for name in "${names[@]}"; do
   done
   for file in $files; do
     modules+=${file%%/src/*}$'\n'
+    # A wildcard for several classes selects those of the current suite.
+    [ "$file" = "$files" ] || [[ $class != *'*'* ]] || continue
     # The class's tags, and those that stand between the previous blank line and a named method.
     tags+=$(awk -v method="${method#\#}" '
       BEGIN { gsub(/\*/, "[A-Za-z0-9_]*", method); gsub(/\+/, "|", method) }

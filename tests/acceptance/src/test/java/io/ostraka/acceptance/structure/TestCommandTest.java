@@ -26,6 +26,7 @@ class TestCommandTest {
             placement.KeyRangesTest,SeededRaft*   | layers/core,layers/replication | false
             SeededRaftTest#fixedSeedsKeepRaftSafe | layers/replication           | false
             SeededRaftTest#fresh*                 | layers/replication           | true
+            replication.raft.*Test                | layers/replication           | false
             PowerCutTest                          | tests/acceptance             | true
             """)
     void aNameSelectsItsModulesAndSuite(String name, String modules, boolean isLong) throws Exception {
