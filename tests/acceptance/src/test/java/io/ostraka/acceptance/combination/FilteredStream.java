@@ -21,7 +21,9 @@ import org.jspecify.annotations.NullMarked;
 final class FilteredStream {
     private static final String AFTER = "fullDocument";
     private static final String BEFORE = "fullDocumentBeforeChange";
+    private static final int TOKEN_TIME_DIGITS = 18;
 
+    private final Cluster cluster;
     private final CollectionModel collection;
     private final EventHistory history;
     private final String fullDocument;
@@ -37,6 +39,7 @@ final class FilteredStream {
 
     FilteredStream(Turn turn, EventHistory history) {
         this.history = history;
+        cluster = turn.cluster();
         collection = turn.collection();
         fullDocument = turn.pick(List.of("default", "default", "whenAvailable", "required", "updateLookup"));
         hasPreImages = turn.random().nextInt(3) == 0;
@@ -91,7 +94,9 @@ final class FilteredStream {
     void awaitProgress() {
         consumer.readUntil(() -> {
             compare();
-            assertThat(consumer.token()).as("%s advances", description).isGreaterThanOrEqualTo(history.end());
+            // Without a router, the token stays at an event until the cluster time advances.
+            String end = cluster.hasRouters() ? history.end() : history.end().substring(0, TOKEN_TIME_DIGITS);
+            assertThat(consumer.token()).as("%s advances", description).isGreaterThanOrEqualTo(end);
         });
     }
 

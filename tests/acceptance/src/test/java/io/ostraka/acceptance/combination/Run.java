@@ -72,9 +72,10 @@ final class Run {
                                 pending.stream().map(Action::name).toList())
                         .isLessThan(MAX_COVERING_STEPS);
                 List<Action> wanted = new ArrayList<>(pending);
-                // Some actions need an unsharded collection, and no frequent action provides one.
+                // Some actions need an unsharded collection or a second shard, which the frequent actions rarely
+                // provide.
                 if (run.steps.size() > MAX_COVERING_STEPS / 2) {
-                    wanted.addAll(List.of(ShapeActions.DROP, ShapeActions.CREATE));
+                    wanted.addAll(List.of(ShapeActions.DROP, ShapeActions.CREATE, TopologyActions.ADD_SHARD));
                 }
                 run.perform(generator.toward(wanted, run::applies));
             }

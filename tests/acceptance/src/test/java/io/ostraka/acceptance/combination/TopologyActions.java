@@ -12,6 +12,13 @@ import org.bson.BsonString;
 
 /** The actions that move databases, and add, drain and remove shards. The config servers can be a shard too. */
 final class TopologyActions {
+    static final Action ADD_SHARD = new Action(
+            "add a shard",
+            8,
+            "addShard transitionFromDedicatedConfigServer",
+            turn -> !absent(turn.cluster()).isEmpty(),
+            turn -> addShard(turn.cluster(), turn.pick(absent(turn.cluster()))));
+
     static final List<Action> ALL = List.of(
             new Action("create the database", 1, "enableSharding", ALWAYS, TopologyActions::createDatabase),
             new Action("move the database", 12, "movePrimary", EXISTS, TopologyActions::movePrimary),
@@ -27,12 +34,7 @@ final class TopologyActions {
                     "startShardDraining stopShardDraining commitShardRemoval",
                     TopologyActions::canDrain,
                     TopologyActions::drain),
-            new Action(
-                    "add a shard",
-                    8,
-                    "addShard transitionFromDedicatedConfigServer",
-                    turn -> !absent(turn.cluster()).isEmpty(),
-                    turn -> addShard(turn.cluster(), turn.pick(absent(turn.cluster())))));
+            ADD_SHARD);
 
     private TopologyActions() {}
 
