@@ -33,9 +33,10 @@ class ChunkSizeChangeTest {
         for (int i = 0; i < 190; i++) {
             collection.insertOne(new Document("k", i + "x".repeat(270_000)));
         }
+        // A reply holds 58 keys, and the donor is sampled once for each of the two recipients.
         assertThat(admin.run(
                         "{reshardCollection: 'longKeys.c', key: {k: 1, _id: 1}, dryRun: true, numInitialChunks: 2}"))
-                .containsEntry("sampledDocuments", 58);
+                .containsEntry("sampledDocuments", 2 * 58);
         collection.deleteMany(Document.parse("{k: {$lt: '7'}}"));
         admin.run("{configureCollectionBalancing: 'longKeys.c', chunkSize: 1}");
         collection.insertOne(new Document("k", "0".repeat(270_000)));
