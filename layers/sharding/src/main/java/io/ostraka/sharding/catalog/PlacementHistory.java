@@ -15,6 +15,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
+import org.bson.BsonTimestamp;
 
 /**
  * {@code config.placementHistory}: since when which shards have any of a collection or database, {@code {_id, nss, uuid?, timestamp,
@@ -70,8 +71,13 @@ public final class PlacementHistory {
         return entry;
     }
 
-    /** Forgets what has not been so for a day. @param wallMillis now */
-    public void trim(long wallMillis) {
+    /**
+     * Deletes the entries that were superseded more than a day ago. Those of the databases that a current shard brought into the
+     * cluster stay, because a change stream from before its addition needs them to detect skipped events.
+     */
+    public void trim(long wallMillis, List<ShardRow> shards) {
+        Map<String, BsonTimestamp> additions = new HashMap<>();
+        shards.forEach(shard -> additions.put(shard.id().name(), shard.topologyTime()));
         Map<String, BsonDocument> latest = new HashMap<>();
         List<CatalogStore.Change> gone = new ArrayList<>();
         for (BsonDocument entry : store.find(HISTORY, new BsonDocument())) {
@@ -82,12 +88,21 @@ public final class PlacementHistory {
             boolean isNewer = entry.getTimestamp("timestamp").compareTo(other.getTimestamp("timestamp")) > 0;
             BsonDocument newer = isNewer ? entry : other;
             latest.put(entry.getString("nss").getValue(), newer);
-            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime()) < wallMillis / 1_000 - KEPT_SECONDS) {
-                gone.add(new CatalogStore.Change.Delete(HISTORY, (isNewer ? other : entry).get("_id")));
+            BsonDocument older = isNewer ? other : entry;
+            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime()) < wallMillis / 1_000 - KEPT_SECONDS
+                    && !precedesAddition(older, additions)) {
+                gone.add(new CatalogStore.Change.Delete(HISTORY, older.get("_id")));
             }
         }
         if (!gone.isEmpty()) {
             store.commit(gone);
         }
+    }
+
+    private static boolean precedesAddition(BsonDocument entry, Map<String, BsonTimestamp> additions) {
+        return !entry.containsKey("uuid")
+                && entry.getArray("shards").stream()
+                        .map(shard -> additions.getOrDefault(shard.asString().getValue(), new BsonTimestamp()))
+                        .anyMatch(added -> entry.getTimestamp("timestamp").compareTo(added) < 0);
     }
 }

@@ -52,7 +52,9 @@ public final class AutoMerger {
     }
 
     public void round(Operation operation) {
-        services.catalog().history().trim(services.clock().wallMillis());
+        services.catalog()
+                .history()
+                .trim(services.clock().wallMillis(), services.catalog().shards());
         boolean on = services.settings().automerge()
                 && services.settings().balancerOn()
                 && services.settings().inWindow(services.clock().wallMillis());
