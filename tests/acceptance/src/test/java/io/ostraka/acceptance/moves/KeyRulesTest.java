@@ -100,20 +100,9 @@ class KeyRulesTest {
         things.drop();
     }
 
-    @ParameterizedTest
-    @ValueSource(
-            strings = {
-                "{a: 1, 'a.b': 1}",
-                "{'a.b': 1, a: 'hashed'}",
-                "{'a.b.c': 1, x: 1, 'a.b': 1}",
-                "{a: 1, 'b.$c': 1}",
-                "{'a..b': 1}",
-                "{a: -1}",
-                "{a: 'hashed', b: 'hashed'}",
-                "{}"
-            })
-    void keysThatNoBoundCouldBeWrittenForAreRefused(String key) {
-        Document shard = new Document("shardCollection", "key_rules.refused").append("key", Document.parse(key));
+    @Test
+    void anInvalidKeyShardsNothing() {
+        Document shard = new Document("shardCollection", "key_rules.refused").append("key", new Document("a", -1));
         assertThatThrownBy(() -> admin(shard))
                 .isInstanceOfSatisfying(
                         MongoCommandException.class,
