@@ -51,8 +51,10 @@ class NoPrimaryTest {
             Admin router = new Admin(client);
             router.run("{shardCollection: 'd.c', key: {_id: 1}}");
             stopMajority(cluster, "shard0");
+            assertThat(router.run("{balancerCollectionStatus: 'd.c', maxTimeMS: 60000}")
+                            .toJson())
+                    .contains("shardUnavailable", "shard0");
             Stream.of(
-                            "balancerCollectionStatus: 'd.c'",
                             "split: 'd.c', find: {_id: 1}",
                             "checkMetadataConsistency: 1",
                             "reshardCollection: 'd.c', key: {a: 1}",
