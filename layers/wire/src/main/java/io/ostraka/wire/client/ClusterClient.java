@@ -399,7 +399,8 @@ public final class ClusterClient implements AutoCloseable {
             all.put("$configTime", config);
         }
         if (!deadline.isNever() && command.find("maxTimeMS") == null) {
-            all.put("maxTimeMS", Math.clamp(deadline.nanosLeft() / 1_000_000, 1, Integer.MAX_VALUE));
+            // Rounds up, so that the deadline has passed when the other server reports a timeout.
+            all.put("maxTimeMS", Math.clamp(Math.ceilDiv(deadline.nanosLeft(), 1_000_000), 1, Integer.MAX_VALUE));
         }
         FrameBounds.checkFits("The request to another server", all.size());
         return all.build();

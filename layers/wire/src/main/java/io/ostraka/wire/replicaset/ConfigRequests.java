@@ -17,11 +17,12 @@ public final class ConfigRequests {
     /** Runs a request, and fails with ConfigServerUnreachable if it times out before the operation does. */
     public static <T> T withTimeout(Operation operation, Function<Deadline, T> request) {
         operation.checkAlive();
+        Deadline deadline = operation.deadline().atMost(Timeouts.CONFIG_SERVERS.millis());
         try {
-            return request.apply(operation.deadline().atMost(Timeouts.CONFIG_SERVERS.millis()));
+            return request.apply(deadline);
         } catch (CommandException error) {
             operation.checkAlive();
-            if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED) {
+            if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED && !deadline.equals(operation.deadline())) {
                 throw ErrorCode.CONFIG_SERVER_UNREACHABLE.because(
                         "The config servers did not reply within %d seconds. Check that a majority of them is running.",
                         Timeouts.CONFIG_SERVERS.seconds());

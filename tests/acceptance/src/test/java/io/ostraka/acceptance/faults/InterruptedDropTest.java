@@ -77,6 +77,11 @@ class InterruptedDropTest {
                             timesOut(client, "whole", "insert: 'c', documents: [{}]"),
                             timesOut(client, "admin", "shardCollection: 'whole.s', key: {_id: 1}")))
                     .containsOnly(true);
+            // The router and the config servers time out at almost the same moment, and either can be first.
+            for (int attempt = 0; attempt < 50; attempt++) {
+                assertThat(code(client, "whole", "{insert: 'c', documents: [{}], maxTimeMS: 20}"))
+                        .isEqualTo(MAX_TIME_MS_EXPIRED);
+            }
             assertThat(admin.config("databases").countDocuments(new Document("_id", "whole")))
                     .isZero();
 
