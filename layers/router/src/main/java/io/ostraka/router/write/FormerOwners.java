@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 record FormerOwners(ClusterServices services) {
     private static final String LAST_OWNERS = """
             {aggregate: 'placementHistory', cursor: {batchSize: 100000}, pipeline: [
-              {$match: {shards: {$ne: []}}},
+              {$match: {shards: {$ne: []}, expired: {$ne: true}}},
               {$group: {_id: '$nss', shards: {$top: {sortBy: {timestamp: -1}, output: '$shards'}}}},
               {$unwind: '$shards'},
               {$group: {_id: '$shards'}}]}

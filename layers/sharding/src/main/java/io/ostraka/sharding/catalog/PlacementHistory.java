@@ -12,6 +12,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
@@ -73,13 +74,13 @@ public final class PlacementHistory {
 
     /**
      * Deletes the entries that were superseded more than a day ago. Those of the databases that a current shard brought into the
-     * cluster stay, because a change stream from before its addition needs them to detect skipped events.
+     * cluster are only marked {@code expired}, because a change stream from before its addition needs them to detect skipped events.
      */
     public void trim(long wallMillis, List<ShardRow> shards) {
         Map<String, BsonTimestamp> additions = new HashMap<>();
         shards.forEach(shard -> additions.put(shard.id().name(), shard.topologyTime()));
         Map<String, BsonDocument> latest = new HashMap<>();
-        List<CatalogStore.Change> gone = new ArrayList<>();
+        List<CatalogStore.Change> changes = new ArrayList<>();
         for (BsonDocument entry : store.find(HISTORY, new BsonDocument())) {
             BsonDocument other = latest.put(entry.getString("nss").getValue(), entry);
             if (other == null) {
@@ -89,13 +90,18 @@ public final class PlacementHistory {
             BsonDocument newer = isNewer ? entry : other;
             latest.put(entry.getString("nss").getValue(), newer);
             BsonDocument older = isNewer ? other : entry;
-            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime()) < wallMillis / 1_000 - KEPT_SECONDS
-                    && !precedesAddition(older, additions)) {
-                gone.add(new CatalogStore.Change.Delete(HISTORY, older.get("_id")));
+            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime())
+                    >= wallMillis / 1_000 - KEPT_SECONDS) {
+                continue;
+            }
+            if (!precedesAddition(older, additions)) {
+                changes.add(new CatalogStore.Change.Delete(HISTORY, older.get("_id")));
+            } else if (!older.containsKey("expired")) {
+                changes.add(new CatalogStore.Change.Put(HISTORY, older.clone().append("expired", BsonBoolean.TRUE)));
             }
         }
-        if (!gone.isEmpty()) {
-            store.commit(gone);
+        if (!changes.isEmpty()) {
+            store.commit(changes);
         }
     }
 

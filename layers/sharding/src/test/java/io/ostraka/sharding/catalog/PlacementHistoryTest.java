@@ -27,7 +27,8 @@ class PlacementHistoryTest {
         history.trim(Duration.ofSeconds(store.tick().getTime()).plus(delay).toMillis(), List.of(shards));
         return store.find(PlacementHistory.HISTORY, new BsonDocument()).stream()
                 .map(entry -> entry.getString("nss").getValue() + " on "
-                        + entry.getArray("shards").getFirst().asString().getValue())
+                        + entry.getArray("shards").getFirst().asString().getValue()
+                        + (entry.containsKey("expired") ? ", expired" : ""))
                 .toList();
     }
 
@@ -49,7 +50,8 @@ class PlacementHistoryTest {
         ShardRow b = add("b");
         place("shop", "a");
 
-        assertThat(trimAfter(Duration.ofHours(25), a, b)).containsExactlyInAnyOrder("shop on a", "shop on b");
+        assertThat(trimAfter(Duration.ofHours(23), a, b)).containsExactlyInAnyOrder("shop on a", "shop on b");
+        assertThat(trimAfter(Duration.ofHours(25), a, b)).containsExactlyInAnyOrder("shop on a", "shop on b, expired");
         assertThat(trimAfter(Duration.ofHours(25), a)).containsExactly("shop on a");
     }
 }
