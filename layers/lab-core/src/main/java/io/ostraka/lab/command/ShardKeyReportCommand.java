@@ -5,6 +5,7 @@ import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.LocalConnection;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
@@ -65,6 +66,20 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
     @Override
     public RawDocument run(Namespace namespace, Operation operation) {
         Operation limited = operation.task(name(), operation.deadline().atMost(TIMEOUT_MILLIS));
+        try {
+            return report(namespace, operation, limited);
+        } catch (CommandException error) {
+            if (error.code() == ErrorCode.MAX_TIME_MS_EXPIRED
+                    && !limited.deadline().equals(operation.deadline())) {
+                throw ErrorCode.MAX_TIME_MS_EXPIRED.because(
+                        "The shard key report of '%s' did not finish within %d seconds. Retry, or use ostraka lab.",
+                        namespace, TIMEOUT_MILLIS / 1_000);
+            }
+            throw error;
+        }
+    }
+
+    private RawDocument report(Namespace namespace, Operation operation, Operation limited) {
         CompletableFuture<RawDocument> report = new CompletableFuture<>();
         awaitTurn(report, limited);
         try {

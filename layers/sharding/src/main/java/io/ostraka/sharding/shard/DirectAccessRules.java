@@ -6,7 +6,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Ownership;
-import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.sharding.catalog.ReshardPlan;
@@ -55,9 +54,7 @@ record DirectAccessRules(ShardGuard guard) {
                 .isEmpty()) {
             return entry;
         }
-        Operation limited =
-                operation.task(operation.command(), operation.deadline().atMost(Timeouts.PLACEMENT.millis()));
-        var _ = guard.awaitDecided(limited, entry.orElseThrow().namespace());
+        var _ = guard.awaitDecided(operation, entry.orElseThrow().namespace());
         return guard.parts().snapshots().catalog().find(name);
     }
 
