@@ -22,11 +22,15 @@ for name in "${names[@]}"; do
     # A wildcard for several classes selects those of the current suite.
     [ "$file" = "$files" ] || [[ $class != *'*'* ]] || continue
     # The class's tags, and those that stand between the previous blank line and a named method.
+    # A class is also long if all its tests are.
     tags+=$(awk -v method="${method#\#}" '
       BEGIN { gsub(/\*/, "[A-Za-z0-9_]*", method); gsub(/\+/, "|", method) }
       /^$/ { pending = "" }
       /^@Tag\("(long|reference)"\)/ { printf " %s", $0 }
       /^ +@Tag\("(long|reference)"\)/ { pending = pending $0 }
+      /^ +@Tag\("long"\)/ { long++ }
+      /^ +@(Test|ParameterizedTest|RepeatedTest|TestFactory|Property|Example)($|\()/ { tests++ }
+      END { if (long > 0 && long == tests) printf " long" }
       method != "" && $0 ~ " (" method ")\\(" { printf " %s", pending }' "$file")
   done
 done

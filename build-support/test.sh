@@ -43,7 +43,8 @@ while [ $# -gt 0 ]; do
     --coverage) coverage=true ;;
     --allow-skipped) allow_skipped=true ;;
     # The value of a Maven option is no test's name.
-    -[DPTfls] | -gs | -pl | -rf | --activate-profiles | --threads | --file | --log-file | --settings | --projects | --resume-from)
+    -D | --define) extra+=("-D${2:-}"); shift ;;
+    -[PTfls] | -gs | -pl | -rf | --activate-profiles | --threads | --file | --log-file | --settings | --projects | --resume-from)
       extra+=("$1" "${2:-}"); shift ;;
     -*) extra+=("$1") ;;
     # Maven's phases are in lower case.
@@ -54,6 +55,7 @@ while [ $# -gt 0 ]; do
 done
 
 [ "$long" = true ] || [ -z "$part" ] || usage "--part needs --long."
+[ -z "$name" ] || [ -z "$part" ] || usage "--part cannot be combined with a test's name."
 [ "$modules" = false ] || [ -z "$name$part$reference" ] || usage "--modules cannot be combined with a test's name, --part or --reference."
 [ "$long" = false ] || [ -z "$reference" ] || usage "--long and --reference are separate suites."
 
@@ -171,7 +173,7 @@ for ((run = 1; run <= repeat && status == 0; run++)); do
   fi
   bash build-support/test-summary.sh "$log" "$SECONDS" "$allow_skipped" "$properties" || status=1
   if [ "$status" = 0 ] && [ -n "$name" ] && ! grep -q 'Tests run: .* Time elapsed: ' "$log"; then
-    echo "ostraka: no test of this suite matches $name."
+    echo "ostraka: no test of this suite matches $name.$([ "$long" = true ] || echo ' For long tests, add --long.')"
     status=1
   fi
   [ "$lint" != failed ] || status=1

@@ -27,6 +27,7 @@ class TestCommandTest {
             SeededRaftTest#fixedSeedsKeepRaftSafe | layers/replication           | false
             SeededRaftTest#fresh*                 | layers/replication           | true
             replication.raft.*Test                | layers/replication           | false
+            HostFailureTest                       | tests/acceptance             | true
             PowerCutTest                          | tests/acceptance             | true
             """)
     void aNameSelectsItsModulesAndSuite(String name, String modules, boolean isLong) throws Exception {
@@ -45,6 +46,8 @@ class TestCommandTest {
             KeyRangesTest --seed 9223372036854775808 | --seed needs
             KeyRangesTest --repeat 0                | --repeat needs
             KeyRangesTest --modules                 | cannot be combined
+            KeyRangesTest --long --part 1           | cannot be combined
+            --define a=B NoSuchTest                 | no test class is named NoSuchTest
             --part 1                                | needs --long
             --long --part 99                        | needs the number of a part
             """)
