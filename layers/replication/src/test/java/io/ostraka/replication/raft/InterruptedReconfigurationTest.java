@@ -3,6 +3,7 @@ package io.ostraka.replication.raft;
 import java.io.IOException;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
@@ -110,10 +111,16 @@ class InterruptedReconfigurationTest extends RaftFixture {
     /** Delivers the joint configuration to all members, drops their replies, and stops the leader. */
     private void interrupt(Node leader, List<RaftMember> members) throws Exception {
         long end = leader.group.log().end().index();
+        AtomicLong jointIndex = new AtomicLong(Long.MAX_VALUE);
         intercept = (member, request) -> {
-            if (request[0] == RaftMessages.APPEND && isJoint(leader)) {
+            if (request[0] == RaftMessages.APPEND) {
                 var append = AppendEntriesRequestProto.parseFrom(RaftMessages.body(request));
-                if (append.getPreviousLog().getIndex() + append.getEntriesCount() > end) {
+                // The leader can send the entry before it reports the joint configuration.
+                append.getEntriesList().stream()
+                        .filter(entry -> entry.getIndex() > end
+                                && entry.getConfigurationEntry().getOldPeersCount() > 0)
+                        .forEach(entry -> jointIndex.set(entry.getIndex()));
+                if (append.getPreviousLog().getIndex() + append.getEntriesCount() >= jointIndex.get()) {
                     var _ = nodes.get(member).group.answer(request);
                     throw new IOException("connection reset");
                 }
