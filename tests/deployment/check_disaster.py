@@ -5,6 +5,7 @@ from pathlib import Path
 
 from alerts import Prometheus
 from control_plane import helm, kubectl
+from pods import delete_pods
 from release import (
     ARCHIVE,
     Writer,
@@ -65,13 +66,13 @@ def lose_two_sites():
             replica_set.admin.command("appendOplogNote", data={"msg": "every site has the migration"}, writeConcern={"w": 3})
     node.kill(*lost)
     prometheus.await_alert("NoPrimary", replica_set="config")
-    kubectl("delete", "pod", "db-router-1")
+    delete_pods("db-router-1")
     wait_for("the new router", lambda: any(pod.name == "db-router-1" and pod.is_ready() for pod in node.present()))
     with connect("router-1", username="reader", readPreference="secondaryPreferred") as reader:
         assert documents(reader) == model
         assert [reader.shop.orders.find_one(i) for i in range(100)] == model[:100]
     log("A new router served a new login from the last site")
-    kubectl("delete", "pods", *lost)
+    delete_pods(*lost)
     wait_for("the sites", all_ready)
 
 
@@ -87,7 +88,7 @@ def lose_everything():
 
     node.kill(*members("shard1"))
     prometheus.await_alert("Down", pod="db-shard1-2")
-    kubectl("delete", "pod", "db-shard1-2")
+    delete_pods("db-shard1-2")
     node.empty_volumes(*members("shard1", 0, 1))
     prometheus.await_alert("NoPrimary", replica_set="shard1")
     wait_for("the advice", lambda: "may be the only copy" in Path("db-shard1-0.log").read_text())

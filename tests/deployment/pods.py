@@ -12,6 +12,7 @@ from urllib.request import urlopen
 
 from containers import GATEWAY, volume
 from control_plane import CORE, api, kubectl
+from support import wait_for
 
 # Like a kubelet's, the probes do not verify certificates.
 PROBE_TLS = ssl.SSLContext(ssl.PROTOCOL_TLS_CLIENT)
@@ -28,6 +29,13 @@ def secret(name):
 
 def claim_directory(name):
     return Path("claims", api(f"{CORE}/persistentvolumeclaims/{name}")["metadata"]["uid"])
+
+
+def delete_pods(*names):
+    """Waits until the pods are gone. kubectl's own wait can take a new pod of the same name for the old one, and hang."""
+    old = {api(f"{CORE}/pods/{name}")["metadata"]["uid"] for name in names}
+    kubectl("delete", "pods", "--wait=false", *names)
+    wait_for("the deletion", lambda: old.isdisjoint(pod["metadata"]["uid"] for pod in api(f"{CORE}/pods")["items"]))
 
 
 def write_files(directory, files, mode):
@@ -69,7 +77,7 @@ class Node(threading.Thread):
         self.kill(*names)
         for name in names:
             shutil.rmtree(claim_directory(f"data-{name}") / "member")
-        kubectl("delete", "pods", *names)
+        delete_pods(*names)
 
     def refresh_secrets(self):
         for pod in self.present():
