@@ -209,7 +209,16 @@ public final class BatchWriter {
                 case Route.One one ->
                     // What does not fit goes in the next round.
                     batches.computeIfAbsent(one.shard(), ShardBatch::new).add(index, one.statement());
-                case Route other -> sendAlone(index, other);
+                case Route other -> {
+                    if (operation.isInTransaction() && !batches.isEmpty()) {
+                        // The first error aborts the transaction, so earlier statements must have the chance to fail.
+                        send(List.copyOf(batches.values()));
+                        batches.clear();
+                    }
+                    if (!hasAborted()) {
+                        sendAlone(index, other);
+                    }
+                }
             }
             if (hasAborted()) {
                 break;
@@ -218,7 +227,7 @@ public final class BatchWriter {
                 return; // the batches were made by an older routing than they would be sent with
             }
         }
-        if (!batches.isEmpty() && (!hasAborted() || kind() == TargetCounters.Kind.INSERT)) {
+        if (!batches.isEmpty()) {
             send(List.copyOf(batches.values()));
         }
     }

@@ -100,6 +100,19 @@ class CrossShardTransactionsTest {
     }
 
     @Test
+    void anUnorderedBatchReportsItsFirstFailingStatement() {
+        session.startTransaction();
+        Document reply = data.database().runCommand(session, parse("""
+                {update: 'things', ordered: false, updates: [
+                  {q: {k: 1}, u: {$set: {_id: 99}}},
+                  {q: {}, u: {$push: {n: 1}}, multi: true}]}
+                """));
+        assertThat(reply.getList("writeErrors", Document.class))
+                .singleElement()
+                .satisfies(error -> assertThat(error).containsEntry("index", 0).containsEntry("code", 66));
+    }
+
+    @Test
     void viewsJoinsCursorsAndBulkWritesSeeTheTransactionsWrites() {
         data.database().createView("changed", "things", List.of(parse("{$match: {n: 1}}")));
         session.startTransaction();
