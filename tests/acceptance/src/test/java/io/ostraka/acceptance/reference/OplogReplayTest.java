@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.testing.Seeds;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -48,15 +49,22 @@ class OplogReplayTest {
     @Test
     void oplogsReplayInAllDirections() throws Exception {
         long seed = Seeds.fresh();
-        try (ReferenceServers servers = new ReferenceServers(directory);
-                OneNode node = new OneNode(directory.resolve("ostraka"))) {
-            for (int i = 0; i < Integer.getInteger("reference.replays", 100); i++) {
-                runCase(
-                        seed + i,
-                        servers.mongodb(false),
-                        "mongodb://127.0.0.1:" + node.port() + "/?directConnection=true");
+        int cases = Integer.getInteger("reference.replays", 100);
+        int crashes = 0;
+        try (OneNode node = new OneNode(directory.resolve("ostraka"))) {
+            String ostraka = "mongodb://127.0.0.1:" + node.port() + "/?directConnection=true";
+            for (int next = 0; next < cases; ) {
+                try (ReferenceServers servers = new ReferenceServers(directory.resolve("mongod" + next))) {
+                    while (next < cases) {
+                        if (!runCase(seed + next++, servers.mongodb(false), ostraka)) {
+                            crashes++;
+                            break;
+                        }
+                    }
+                }
             }
         }
+        assertThat(crashes).as("%s", accepted).isLessThanOrEqualTo(cases / 10);
         Files.write(
                 Path.of("target", "oplog-replay.txt"),
                 Stream.of(List.of(counts.toString()), faults, accepted)
@@ -65,7 +73,8 @@ class OplogReplayTest {
         assertThat(faults).as("%s", counts).isEmpty();
     }
 
-    private void runCase(long seed, String mongodb, String ostraka) throws Exception {
+    /** Returns false if MongoDB crashed while it replayed its own oplog, which leaves nothing to compare. */
+    private boolean runCase(long seed, String mongodb, String ostraka) throws Exception {
         Draw random = new Draw(seed);
         ReplayWorkload workload = new ReplayWorkload(random);
         List<List<String>> steps = random.list(4, 12, workload::step);
@@ -82,7 +91,13 @@ class OplogReplayTest {
         String preserve = dumpedAfter == 0 && seed % 2 == 0 ? "--preserveUUID" : "--maintainInsertionOrder";
         State ofMongodb = record(mongodb, "mongodb", steps, dumpedAfter);
         State ofOstraka = record(ostraka, "ostraka", steps, dumpedAfter);
-        State reference = restore(mongodb, "mongodb", preserve);
+        State reference;
+        try {
+            reference = restore(mongodb, "mongodb", preserve);
+        } catch (UncheckedIOException crashed) {
+            accepted.add("seed " + seed + ", MongoDB to MongoDB: " + crashed.getMessage());
+            return false;
+        }
         Map<String, State> restored = new TreeMap<>(Map.of(
                 "MongoDB to Ostraka", restore(ostraka, "mongodb", preserve),
                 "Ostraka to Ostraka", restore(ostraka, "ostraka", preserve),
@@ -106,6 +121,7 @@ class OplogReplayTest {
                 accepted.add("seed " + seed + ", " + direction + ", " + outcome + ": " + state.error);
             }
         });
+        return true;
     }
 
     /** See "Replay an oplog" in docs/internals/backup.md. */
