@@ -38,17 +38,19 @@ class ReferenceAnswersTest {
             for (Combination combination : Combinations.coveringAllPairs(new Random(seed))) {
                 Outcome expected = cluster.run(combination).forMongodb();
                 Outcome actual = ostraka.run(combination).forMongodb();
-                boolean agrees = actual.text().equals(expected.text())
+                if (actual.text().equals(expected.text())
                         || (ShardingLimits.rejects(combination, actual)
                                 && ShardingLimits.rejects(combination, expected))
                         || subject(combination, expected)
                                 .filter(subjects::contains)
-                                .isPresent()
-                        || actual.text()
-                                .equals(replicaSet.run(combination).forMongodb().text());
-                if (!agrees) {
-                    failures.add(combination + "\n  MongoDB: " + expected.describe(actual) + "\n  Ostraka: "
-                            + actual.describe(expected));
+                                .isPresent()) {
+                    continue;
+                }
+                Outcome unsharded = replicaSet.run(combination).forMongodb();
+                if (!actual.text().equals(unsharded.text())) {
+                    failures.add(combination + "\n  MongoDB: " + expected.describe(actual)
+                            + "\n  MongoDB's replica set: " + unsharded.describe(actual)
+                            + "\n  Ostraka: " + actual.describe(expected));
                 }
             }
         }
