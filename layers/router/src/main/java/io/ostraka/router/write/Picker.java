@@ -109,7 +109,13 @@ public final class Picker {
         }
         if (attempt.isPresent()) {
             RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
-            Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
+            // Each attempt of an upsert generates another _id, so an earlier one may have inserted on any shard.
+            Stream<ShardId> earlier = routing.table()
+                    .filter(table -> upsertShard.isPresent()
+                            && table.key().fields().getFirst().equals("_id"))
+                    .map(table -> table.shards().stream())
+                    .orElseGet(targets::stream);
+            Stream.concat(earlier, upsertShard.flatMap(Picker::ifValid).stream())
                     .distinct()
                     .forEach(shard -> requests.add(new ShardRequest(shard, hasRun, Map.of(), true)));
         }
