@@ -68,7 +68,9 @@ def lose_two_sites():
     prometheus.await_alert("NoPrimary", replica_set="config")
     delete_pods("db-router-1")
     wait_for("the new router", lambda: any(pod.name == "db-router-1" and pod.is_ready() for pod in node.present()))
-    with connect("router-1", username="reader", readPreference="secondaryPreferred") as reader:
+    # The driver's default timeout is no longer than the DNS delay.
+    options = {"readPreference": "secondaryPreferred", "serverSelectionTimeoutMS": 120_000}
+    with connect("router-1", username="reader", **options) as reader:
         assert documents(reader) == model
         assert [reader.shop.orders.find_one(i) for i in range(100)] == model[:100]
     log("A new router served a new login from the last site")
