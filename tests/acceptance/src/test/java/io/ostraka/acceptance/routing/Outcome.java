@@ -135,10 +135,9 @@ record Outcome(List<BsonDocument> replies, List<BsonDocument> documents) {
 
     /** Describes this outcome, leaving out the documents that the other one has too. */
     String describe(Outcome other) {
-        return replies + " with "
-                + documents.stream()
-                        .filter(document -> other.documents.stream()
-                                .noneMatch(each -> each.toString().equals(document.toString())))
-                        .toList();
+        List<String> extra =
+                new ArrayList<>(documents.stream().map(BsonDocument::toString).toList());
+        other.documents.forEach(document -> extra.remove(document.toString()));
+        return replies + " with " + extra;
     }
 }
