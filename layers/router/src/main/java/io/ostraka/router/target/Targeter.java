@@ -77,8 +77,9 @@ public final class Targeter {
         Filter filter = ExpressionFilters.forPlanning(ExpressionFilters.foldConstants(original, rules));
         IndexBounds bounds = bounds(table.key(), filter, rules, validTextOnly);
         if (bounds.ranges().isEmpty()) {
-            // Nothing can match; one shard is asked so that its answer has the right shape.
-            return new Target(Set.of(table.shards().iterator().next()), Optional.empty());
+            // Nothing can match; one shard is asked so that its answer has the right shape. It is chosen by a
+            // fixed key, because the stored result of a retryable upsert migrates with that key's chunk.
+            return new Target(Set.of(table.ownerOf(table.key().lowest())), Optional.empty());
         }
         if (bounds.bounded() == 0) {
             boolean dueToCollation =

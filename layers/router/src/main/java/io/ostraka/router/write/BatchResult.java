@@ -22,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 /** Accumulates the counts, upserts and errors of a write batch for the reply to the client. */
 @NullMarked
 final class BatchResult {
-    private final boolean reportsModified;
+    private final boolean isUpdate;
     private final TreeMap<Integer, RawDocument> errors = new TreeMap<>();
     private final TreeMap<Integer, RawDocument> upserted = new TreeMap<>();
     private final UpsertedIdLimit upsertedIds = new UpsertedIdLimit();
@@ -31,9 +31,9 @@ final class BatchResult {
     private long matched;
     private long modified;
 
-    /** Creates an empty result. Only the reply to an update has {@code nModified}. */
-    BatchResult(boolean reportsModified) {
-        this.reportsModified = reportsModified;
+    /** Creates an empty result. Only the reply to an update has {@code nModified} and {@code upserted}. */
+    BatchResult(boolean isUpdate) {
+        this.isUpdate = isUpdate;
     }
 
     /** Adds a reply's counts. The caller decides about its errors. */
@@ -47,7 +47,9 @@ final class BatchResult {
     /** Adds a reply's counts and upserts. {@code indexAt} maps a position in the shard's request to the client's batch. */
     void add(ShardWriteReply reply, IntUnaryOperator indexAt) {
         add(reply);
-        reply.upserts().forEach(upsert -> addUpsert(indexAt.applyAsInt(upsert.position()), upsert.id()));
+        if (isUpdate) {
+            reply.upserts().forEach(upsert -> addUpsert(indexAt.applyAsInt(upsert.position()), upsert.id()));
+        }
     }
 
     void addMatched(long count) {
@@ -99,7 +101,7 @@ final class BatchResult {
 
     RawDocument toReply() {
         RawBuilder reply = new RawBuilder().put("n", number(matched));
-        if (reportsModified) {
+        if (isUpdate) {
             reply.put("nModified", number(modified));
         }
         if (!upserted.isEmpty()) {

@@ -235,7 +235,9 @@ public final class BatchWriter {
     private void sendAlone(int index, Route route) {
         switch (route) {
             case Route.One _ -> throw new IllegalArgumentException("Statements for one shard are sent in batches");
-            case Route.Picked picked -> sendPicked(index, picked);
+            case Route.Picked picked -> sendSingle(index, picked.shard(), picked.statement(), picked.pick()::fence);
+            case Route.Handover(var shard, var document) ->
+                sendSingle(index, shard, document, InsertStatements::asUpsert);
             case Route.Many many -> sendToMany(index, many);
             case Route.Indexed indexed -> sendIndexed(index, indexed);
             case Route.UpdateOrUpsert both -> updateBeforeUpsert(index, both.update());
@@ -301,7 +303,7 @@ public final class BatchWriter {
     }
 
     /** Completes a shard's statements on other shards, and records their results. */
-    private void onReply(ShardBatch batch, ShardWriteReply reply, UnaryOperator<ShardRequest> fence) {
+    private void onReply(ShardBatch batch, ShardWriteReply reply, UnaryOperator<ShardRequest> rewrite) {
         List<Integer> indexes = batch.indexes()
                 .subList(0, reply.processed().orElse(batch.indexes().size()));
         try {
@@ -315,7 +317,9 @@ public final class BatchWriter {
                     fail(duplicate.get().statement(), duplicate.get().error());
                     return;
                 }
-            } else if (!routing.globalIndexes().isEmpty() && reply.isRetried()) {
+            } else if (reply.isRetried()
+                    && (!routing.globalIndexes().isEmpty() || !reply.upserts().isEmpty())) {
+                // The first attempt wrote global index entries or handed its document over.
                 operation.writes().markDependsOnOtherShards();
             }
         } catch (CommandException error) {
@@ -346,18 +350,19 @@ public final class BatchWriter {
         if (stopped) {
             pending.clear();
         }
-        relocations.forEach(statement -> relocate(statement, fence));
+        relocations.forEach(statement -> relocate(statement, rewrite));
     }
 
     /** Runs a statement that moves its document or changes a global index. After a conflict the statement stays pending. */
-    private void relocate(ShardBatch statement, UnaryOperator<ShardRequest> fence) {
+    private void relocate(ShardBatch statement, UnaryOperator<ShardRequest> rewrite) {
         try {
             crossShard
                     .computeIfAbsent(statement.indexes().getFirst(), _ -> new CrossShardStatement(services, namespace))
-                    .runInTransaction(fence.apply(statement.request(statements.field(), routing, operation)), operation)
+                    .runInTransaction(
+                            rewrite.apply(statement.request(statements.field(), routing, operation)), operation)
                     .map(ShardWriteReply::parse)
                     .filter(reply -> !reply.isMiss())
-                    .ifPresentOrElse(reply -> onReply(statement, reply, fence), backoff::pause);
+                    .ifPresentOrElse(reply -> onReply(statement, reply, rewrite), backoff::pause);
         } catch (CommandException error) {
             fail(statement.indexes().getFirst(), error);
         }
@@ -429,19 +434,19 @@ public final class BatchWriter {
         }
     }
 
-    private void sendPicked(int index, Route.Picked picked) {
-        ShardBatch alone = new ShardBatch(picked.shard());
-        if (!alone.add(index, picked.statement())) {
+    private void sendSingle(int index, ShardId shard, RawDocument statement, UnaryOperator<ShardRequest> rewrite) {
+        ShardBatch alone = new ShardBatch(shard);
+        if (!alone.add(index, statement)) {
             throw new IllegalStateException("a batch takes its first statement");
         }
         operation.proposes();
-        ShardAnswer answer = ask(List.of(picked.pick().fence(alone.request(statements.field(), routing, operation))))
+        ShardAnswer answer = ask(List.of(rewrite.apply(alone.request(statements.field(), routing, operation))))
                 .getFirst();
         switch (answer) {
             case ShardAnswer.Done done -> {
                 ShardWriteReply reply = ShardWriteReply.parse(done.reply());
                 if (!reply.isMiss() || operation.isInTransaction()) {
-                    onReply(alone, reply, picked.pick()::fence);
+                    onReply(alone, reply, rewrite);
                 } else {
                     backoff.pause();
                 }

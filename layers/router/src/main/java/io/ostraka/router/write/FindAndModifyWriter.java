@@ -27,7 +27,8 @@ import org.jspecify.annotations.NullMarked;
  *       takes this path only with an equality on the full shard key and the simple collation.
  *   <li>Otherwise the router finds the first match, and sends the command to its shard with the match's {@code _id}. If the
  *       document no longer matches by then, the router starts again.
- *   <li>If nothing matches, an upsert goes to the shard that owns its new document.
+ *   <li>If nothing matches, an upsert goes to the shard that owns its new document. A retryable upsert goes only to a
+ *       shard that its filter selects, which hands the document to its owner if necessary.
  * </ol>
  *
  * <p>A write that moves the document or changes a global index needs a transaction. Outside one, the shard rejects it and

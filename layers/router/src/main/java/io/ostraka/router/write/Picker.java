@@ -109,13 +109,8 @@ public final class Picker {
         }
         if (attempt.isPresent()) {
             RawDocument hasRun = RouterTimestamp.ATTEMPT.addTo(hasRun(place, operation), attempt.get());
-            // Each attempt of an upsert generates another _id, so an earlier one may have inserted on any shard.
-            Stream<ShardId> earlier = routing.table()
-                    .filter(table -> upsertShard.isPresent()
-                            && table.key().fields().getFirst().equals("_id"))
-                    .map(table -> table.shards().stream())
-                    .orElseGet(targets::stream);
-            Stream.concat(earlier, upsertShard.flatMap(Picker::ifValid).stream())
+            // A router of 0.5.0 records an upsert on the owner of its new document, which need not be a target.
+            Stream.concat(targets.stream(), upsertShard.flatMap(Picker::ifValid).stream())
                     .distinct()
                     .forEach(shard -> requests.add(new ShardRequest(shard, hasRun, Map.of(), true)));
         }

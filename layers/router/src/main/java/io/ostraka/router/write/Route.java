@@ -12,9 +12,12 @@ public sealed interface Route {
 
     /**
      * To the shard of the picked document. If that no longer matches, another must be picked. If the pick found nothing,
-     * the statement is an upsert for the owner of its new document.
+     * the statement is an upsert.
      */
     record Picked(ShardId shard, RawDocument statement, Picker.Pick pick) implements Route {}
+
+    /** An insert whose result must be stored on {@code shard}, which hands the document to its owner in a transaction. */
+    record Handover(ShardId shard, RawDocument document) implements Route {}
 
     /** To all these shards: it touches whatever matches. */
     record Many(Set<ShardId> shards, RawDocument statement) implements Route {}

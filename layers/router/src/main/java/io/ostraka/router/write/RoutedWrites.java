@@ -27,9 +27,8 @@ public final class RoutedWrites {
 
     public RawDocument insert(InsertRequest request, boolean ordered, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        return new BatchWriter(
-                        services, namespace, new InsertStatements(request, services.ids()), ordered, false, operation)
-                .run();
+        Statements statements = new InsertStatements(request, services.ids(), operation.options());
+        return new BatchWriter(services, namespace, statements, ordered, false, operation).run();
     }
 
     public RawDocument update(UpdateRequest request, boolean ordered, Operation operation) {

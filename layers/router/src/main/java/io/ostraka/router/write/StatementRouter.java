@@ -60,7 +60,7 @@ final class StatementRouter {
         };
     }
 
-    /** Routes to the shard of the first match, by its {@code _id}. Without a match, an upsert goes to its document's owner. */
+    /** Routes to the shard of the first match, by its {@code _id}. */
     private Route locate(FilteredWrite write, int index, RouterPlan plan) {
         Supplier<ShardId> upsertShard = () -> {
             RoutingTable table = plan.routing().table().orElseThrow();
@@ -77,9 +77,16 @@ final class StatementRouter {
             return new Route.Picked(
                     found.shard(), write.matching(found.filter(write.statement().filter())), pick);
         }
-        return write.isUpsert()
-                ? new Route.Picked(upsertShard.get(), write.inserting(write.newDocument(plan.collation())), pick)
-                : noMatch(write);
+        if (!write.isUpsert()) {
+            return noMatch(write);
+        }
+        ShardId owner = upsertShard.get();
+        // A retry can build a document with another key, so the result must be stored on a shard that the filter
+        // selects. That shard hands the document to its owner in a transaction.
+        ShardId shard = pick.attempt().isPresent() && !plan.shards().contains(owner)
+                ? plan.shards().iterator().next()
+                : owner;
+        return new Route.Picked(shard, write.inserting(write.newDocument(plan.collation())), pick);
     }
 
     private static Route noMatch(FilteredWrite write) {
