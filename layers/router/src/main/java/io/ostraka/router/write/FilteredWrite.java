@@ -7,6 +7,7 @@ import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.sort.SortPattern;
@@ -124,12 +125,7 @@ final class FilteredWrite {
     /** Returns the document that an upsert inserts if nothing matches. Its key selects the shard, so it is built once. */
     RawDocument newDocument(Collation collation) {
         if (newDocument == null || !newDocument.collation().equals(collation)) {
-            newDocument = new NewDocument(
-                    collation,
-                    supplied()
-                            .orElseGet(() -> parser.updater(
-                                            statement.filter(), update.orElseThrow(), collation, this::generateId)
-                                    .upsert()));
+            newDocument = new NewDocument(collation, supplied().orElseGet(() -> build(statement.filter(), collation)));
         }
         return newDocument.document();
     }
@@ -140,10 +136,11 @@ final class FilteredWrite {
         return without(Set.of(field, "upsert", "sort")).put(field, filter).build();
     }
 
-    /** Returns the upsert in a form that makes a shard insert {@code document}, a result of {@link #newDocument}. */
-    RawDocument inserting(RawDocument document) {
+    /** Returns the upsert in a form that makes a shard insert the {@link #newDocument}. */
+    RawDocument inserting(Collation collation) {
+        RawDocument document = newDocument(collation);
         if (statement instanceof FindAndModify) {
-            return withGeneratedId(document);
+            return withGeneratedId(document, collation);
         }
         if (supplied().isPresent()) {
             return statement.raw();
@@ -168,15 +165,15 @@ final class FilteredWrite {
     }
 
     /**
-     * A {@code findAndModify} cannot carry its document, so the shard builds it again. Only an {@code _id} that the router
-     * generated is added to the filter: the shard derives any other, and rejects a second equality on {@code _id}.
+     * A {@code findAndModify} cannot carry its document, so the shard builds it again. An {@code _id} that the router generated
+     * is added to the filter, unless the update would then have another result. In that case the shard generates its own, and
+     * hands the document over if another shard owns it.
      */
-    private RawDocument withGeneratedId(RawDocument document) {
+    private RawDocument withGeneratedId(RawDocument document, Collation collation) {
         if (generatedId == null || !new BsonObjectId(generatedId).equals(document.get("_id"))) {
             return statement.raw();
         }
-        return without(Set.of("query"))
-                .openDocument("query")
+        RawDocument pinned = new RawBuilder()
                 .openArray("$and")
                 .put("0", statement.filter())
                 .put(
@@ -185,8 +182,26 @@ final class FilteredWrite {
                                 .put("_id", new BsonObjectId(generatedId))
                                 .build())
                 .close()
-                .close()
                 .build();
+        return upserts(pinned, collation, document)
+                ? without(Set.of("query")).put("query", pinned).build()
+                : statement.raw();
+    }
+
+    private boolean upserts(RawDocument filter, Collation collation, RawDocument document) {
+        try {
+            return build(filter, collation).equals(document);
+        } catch (CommandException rejected) {
+            if (rejected.isOverload()) {
+                throw rejected;
+            }
+            return false;
+        }
+    }
+
+    private RawDocument build(RawDocument filter, Collation collation) {
+        return parser.updater(filter, update.orElseThrow(), collation, this::generateId)
+                .upsert();
     }
 
     private ObjectId generateId() {

@@ -86,7 +86,7 @@ final class StatementRouter {
         ShardId shard = pick.attempt().isPresent() && !plan.shards().contains(owner)
                 ? plan.shards().iterator().next()
                 : owner;
-        return new Route.Picked(shard, write.inserting(write.newDocument(plan.collation())), pick);
+        return new Route.Picked(shard, write.inserting(plan.collation()), pick);
     }
 
     private static Route noMatch(FilteredWrite write) {

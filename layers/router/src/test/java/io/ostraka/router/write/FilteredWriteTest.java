@@ -40,6 +40,24 @@ class FilteredWriteTest {
     }
 
     @Test
+    void findAndModifyKeepsTheFilterIfTheUpdateWouldSeeAPinnedId() {
+        for (String update : List.of("{$unset: {_id: 1}}", "[{$set: {copy: '$_id'}}]", "[{$set: {old: '$$ROOT'}}]")) {
+            assertThat(upsertFilter("query: {a: 1}, update: " + update))
+                    .as(update)
+                    .isEqualTo(BsonDocument.parse("{a: 1}"));
+        }
+    }
+
+    @Test
+    void findAndModifyPinsTheIdOfAnUpdateThatStoresTheTime() {
+        for (String update : List.of("{$currentDate: {at: true}}", "[{$set: {at: '$$NOW'}}]", "{replaced: 1}")) {
+            assertThat(upsertFilter("query: {a: 1}, update: " + update).asDocument())
+                    .as(update)
+                    .containsKey("$and");
+        }
+    }
+
+    @Test
     void aLocatedWriteNeitherSortsNorUpserts() {
         RawDocument located = findAndModify("query: {a: 1}, sort: {b: 1}, update: {c: 1}")
                 .matching(RawDocument.of(BsonDocument.parse("{_id: 5}")));
@@ -62,7 +80,7 @@ class FilteredWriteTest {
 
     private static BsonValue upsertFilter(String fields) {
         FilteredWrite write = findAndModify(fields);
-        return write.inserting(write.newDocument(Collation.SIMPLE)).toBson().get("query");
+        return write.inserting(Collation.SIMPLE).toBson().get("query");
     }
 
     private static FilteredWrite findAndModify(String fields) {

@@ -50,6 +50,7 @@ class RetriedGeneratedKeysTest {
     @CsvSource(delimiter = '|', quoteCharacter = '"', textBlock = """
             id       | {_id: 'hashed'}       | {_id: {$in: [1, 2]}}       | {$set: {n: 1}}
             laterId  | {t: 1, _id: 'hashed'} | {t: 1, _id: {$in: [1, 2]}} | {$set: {n: 1}}
+            unsetId  | {_id: 'hashed'}       | {n: {$gt: 0}}              | {$unset: {_id: 1}}
             date     | {k: 'hashed'}         | {k: {$in: [1, 2]}}         | {$currentDate: {k: {$type: 'timestamp'}}}
             now      | {k: 'hashed'}         | {k: {$in: [1, 2]}}         | [{$set: {k: '$$NOW'}}]
             random   | {k: 'hashed'}         | {k: {$in: [1, 2]}}         | [{$set: {k: {$toString: {$rand: {}}}}}]
