@@ -31,7 +31,10 @@ final class Updates {
     }
 
     static String operators(Draw random, Supplier<String> paths) {
-        return "{" + operator(random, paths, "") + random.maybe(35, ", " + operator(random, paths, "~2")) + "}";
+        String update =
+                "{" + operator(random, paths, "") + random.maybe(35, ", " + operator(random, paths, "~2")) + "}";
+        // Two spellings of one array position crash MongoDB 8.0.23.
+        return update.contains("'a.01") && update.contains("'a.1") ? operators(random, paths) : update;
     }
 
     private static String operator(Draw random, Supplier<String> paths, String suffix) {
