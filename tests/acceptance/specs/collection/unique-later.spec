@@ -44,8 +44,9 @@ when { create: "series", timeseries: { timeField: "t" } }
 then { ok: 1 }
 when { collMod: "series", expireAfterSeconds: 1000000000, timeseries: { granularity: "minutes" } }
 then { ok: 1 }
-when { listCollections: 1, filter: { "options.expireAfterSeconds": 1000000000, "options.timeseries.granularity": "minutes" }, nameOnly: true }
-then { ok: 1 }
+when { listCollections: 1, filter: { name: "series", "options.expireAfterSeconds": 1000000000, "options.timeseries.granularity": "minutes" }, nameOnly: true }
+docs
+  { name: "series", type: "timeseries" }
 when { collMod: "series", timeseries: { granularity: "seconds" } }
 fails InvalidOptions
 when { collMod: "series", expireAfterSeconds: "off" }

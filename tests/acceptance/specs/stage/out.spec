@@ -107,6 +107,12 @@ when { count: "series" }
 then { n: 1 }
 when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "v" } } }], cursor: {} }
 fails Location7406103
+differs Lenient aggregation arguments
+when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "at" } } }], cursor: {} }
+docs
+when { listCollections: 1, filter: { name: "series", "options.timeseries.metaField": "s", "options.timeseries.granularity": "hours" }, nameOnly: true }
+docs
+  { name: "series", type: "timeseries" }
 when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "made", timeseries: { timeField: "at" } } }], cursor: {} }
 fails Location7268700
 when { aggregate: "measured", pipeline: [{ $unset: "at" }, { $out: { db: "spec_stage_out", coll: "none", timeseries: { timeField: "at" } } }], cursor: {} }

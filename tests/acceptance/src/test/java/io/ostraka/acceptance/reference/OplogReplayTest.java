@@ -73,7 +73,7 @@ class OplogReplayTest {
         assertThat(faults).as("%s", counts).isEmpty();
     }
 
-    /** Returns false if MongoDB crashed while it replayed its own oplog, which leaves nothing to compare. */
+    /** Returns false if MongoDB crashed after replaying its own oplog, or at an entry that is documented to crash it. */
     private boolean runCase(long seed, String mongodb, String ostraka) throws Exception {
         Draw random = new Draw(seed);
         ReplayWorkload workload = new ReplayWorkload(random);
@@ -98,10 +98,18 @@ class OplogReplayTest {
             accepted.add("seed " + seed + ", MongoDB to MongoDB: " + crashed.getMessage());
             return false;
         }
+        State onMongodb;
+        try {
+            onMongodb = restore(mongodb, "ostraka", preserve);
+        } catch (UncheckedIOException crashed) {
+            assertThat(commands).as("seed %d: %s", seed, crashed).containsPattern("\\$out: .*timeseries");
+            accepted.add("seed " + seed + ", Ostraka to MongoDB: " + crashed.getMessage());
+            return false;
+        }
         Map<String, State> restored = new TreeMap<>(Map.of(
                 "MongoDB to Ostraka", restore(ostraka, "mongodb", preserve),
                 "Ostraka to Ostraka", restore(ostraka, "ostraka", preserve),
-                "Ostraka to MongoDB", restore(mongodb, "ostraka", preserve)));
+                "Ostraka to MongoDB", onMongodb));
         restored.forEach((direction, state) -> {
             String fault = fault(state, direction.startsWith("Ostraka") ? ofOstraka : ofMongodb, reference, ofMongodb);
             String outcome;
