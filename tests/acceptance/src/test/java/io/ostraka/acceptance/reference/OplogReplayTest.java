@@ -117,7 +117,7 @@ class OplogReplayTest {
                 outcome = "equal";
             } else if (!state.error.isEmpty() && !reference.error.isEmpty()) {
                 outcome = "fails on MongoDB too";
-            } else if (direction.endsWith("MongoDB") && isDocumented(state.error)) {
+            } else if (isDocumented(direction, state.error)) {
                 outcome = "documented failure";
             } else {
                 outcome = "fault";
@@ -133,9 +133,13 @@ class OplogReplayTest {
     }
 
     /** See "Replay an oplog" in docs/internals/backup.md. */
-    private static boolean isDocumented(String error) {
-        return Stream.of("'convertToCapped'", "time-series collection: timeseries")
-                .anyMatch(error::contains);
+    private static boolean isDocumented(String direction, String error) {
+        // mongorestore rejects these itself. MongoDB lacks such an entry if its convertToCapped has dropped the index.
+        return Stream.of("missing \"expireAfterSeconds\"", "{prepareUnique true}")
+                        .anyMatch(error::contains)
+                || (direction.endsWith("MongoDB")
+                        && Stream.of("'convertToCapped'", "time-series collection: timeseries")
+                                .anyMatch(error::contains));
     }
 
     private static String fault(State state, State source, State reference, State referenceSource) {
