@@ -1,5 +1,6 @@
 package io.ostraka.acceptance.reference;
 
+import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonBoolean;
@@ -39,6 +40,17 @@ final class SelectedWriteFamily implements Family {
     @Override
     public Optional<String> intentional(Difference difference) {
         return Updates.intentional(difference);
+    }
+
+    /** Through mongos, a {@code findAndModify} that matches nothing is not validated. On a replica set it is. */
+    @Override
+    public Optional<Equivalent> equivalent(Case input) {
+        if (!input.has(Case.Trait.SHARDED)
+                || !input.commands().getFirst().getFirstKey().equalsIgnoreCase("findAndModify")) {
+            return Optional.empty();
+        }
+        Case unsharded = new Case(List.of(), input.data(), input.commands(), Set.of(Case.Trait.WRITES));
+        return Optional.of(new Equivalent("Invalid writes that match nothing", unsharded));
     }
 
     /** For a remove that matches nothing, mongos adds {@code updatedExisting} on some routes and not on others. */
