@@ -11,6 +11,7 @@ import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
@@ -60,9 +61,18 @@ class RetriedGeneratedKeysTest {
     void anUpsertInsertsOnce(String collection, String key, String filter, String update) {
         shard(collection, key);
         List<Sent> sent = send(
-                "{update: '%s', updates: [{q: %s, u: %s, upsert: true}]}".formatted(collection, filter, update),
-                "{findAndModify: '%s', query: %s, update: %s, upsert: true, new: true}"
-                        .formatted(collection, filter, update));
+                String.format(
+                        Locale.ROOT,
+                        "{update: '%s', updates: [{q: %s, u: %s, upsert: true}]}",
+                        collection,
+                        filter,
+                        update),
+                String.format(
+                        Locale.ROOT,
+                        "{findAndModify: '%s', query: %s, update: %s, upsert: true, new: true}",
+                        collection,
+                        filter,
+                        update));
         checkRetries(collection, sent, sent.size());
     }
 
@@ -75,8 +85,9 @@ class RetriedGeneratedKeysTest {
         shard(collection, key);
         String insert = "{insert: '%s', documents: [%s], ordered: %s}";
         String documents = "{t: 1}, ".repeat(20);
-        List<Sent> sent =
-                send(insert.formatted(collection, documents, true), insert.formatted(collection, documents, false));
+        List<Sent> sent = send(
+                String.format(Locale.ROOT, insert, collection, documents, true),
+                String.format(Locale.ROOT, insert, collection, documents, false));
         assertThat(database.getCollection(collection)
                         .aggregate(List.of(Document.parse("{$collStats: {count: {}}}")))
                         .map(shard -> shard.get("count", Number.class).intValue()))
@@ -93,7 +104,9 @@ class RetriedGeneratedKeysTest {
         moveToOtherShard("ranged", admin.chunks("retried.ranged").getLast());
         database.runCommand(Document.parse("{collMod: 'ranged', validator: {invalid: {$exists: false}}}"));
         String insert = "{insert: 'ranged', documents: [{n: 1}, {$n: {}}, {invalid: 1}, {n: 2}], %s: true}";
-        List<Sent> sent = send(insert.formatted("ordered"), insert.formatted("bypassDocumentValidation"));
+        List<Sent> sent = send(
+                String.format(Locale.ROOT, insert, "ordered"),
+                String.format(Locale.ROOT, insert, "bypassDocumentValidation"));
         assertThat(sent.get(0).reply()).containsEntry("n", 2).doesNotContainKey("upserted");
         assertThat(sent.get(0).reply().getList("writeErrors", Document.class))
                 .singleElement()
@@ -115,9 +128,10 @@ class RetriedGeneratedKeysTest {
 
     /** Divides the hash values between both shards. A key that starts with {@code t} is divided within {@code t: 1}. */
     private static void shard(String collection, String key) {
-        admin.run("{shardCollection: 'retried.%s', key: %s}".formatted(collection, key));
+        admin.run(String.format(Locale.ROOT, "{shardCollection: 'retried.%s', key: %s}", collection, key));
         if (Document.parse(key).containsKey("t")) {
-            admin.run("{split: 'retried.%s', middle: {t: 1, _id: NumberLong(0)}}".formatted(collection));
+            admin.run(String.format(
+                    Locale.ROOT, "{split: 'retried.%s', middle: {t: 1, _id: NumberLong(0)}}", collection));
             moveToOtherShard(collection, admin.chunks("retried." + collection).getFirst());
         }
     }
