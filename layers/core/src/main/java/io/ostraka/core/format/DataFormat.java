@@ -2,7 +2,7 @@ package io.ostraka.core.format;
 
 import org.jspecify.annotations.NullMarked;
 
-/** What each data format version allows a primary to write. Versions 1 and 5 to 8 were released; see docs/internals/formats.md. */
+/** What each data format version allows a primary to write. Versions 1 and 5 to 9 were released; see docs/internals/formats.md. */
 @NullMarked
 public enum DataFormat {
     TWO_PHASE_COMMIT(2),
