@@ -19,6 +19,9 @@ final class StoreOptions {
     /** Every checkpoint copies the manifest. RocksDB raises this limit in proportion to the number of files. */
     private static final long MANIFEST_BYTES = 4 << 20;
 
+    /** Each range deletion makes the next read sort all those of its memtable, so a quiet member flushes after this many. */
+    private static final int MAX_MEMTABLE_RANGE_DELETIONS = 1_000;
+
     private StoreOptions() {}
 
     static DBOptions database(StorageResources resources, Statistics statistics) {
@@ -97,6 +100,7 @@ final class StoreOptions {
                     .setTableFormatConfig(table)
                     .setWriteBufferSize(limits.memtableBytes())
                     .setMaxWriteBufferNumber(3)
+                    .setMemtableMaxRangeDeletions(MAX_MEMTABLE_RANGE_DELETIONS)
                     .setMaxCompactionBytes(StoreHandles.MAX_COMPACTION_BYTES)
                     .setTargetFileSizeBase(limits.option(RocksOption.TARGET_FILE_SIZE_BASE))
                     .setMaxBytesForLevelBase(limits.option(RocksOption.MAX_BYTES_FOR_LEVEL_BASE))

@@ -33,6 +33,7 @@ final class Applier {
     record StoreState(
             History history,
             RedoLog redo,
+            LogTruncator truncator,
             ReferencedRecords referenced,
             Map<Integer, VersionedBatch.Counters> counters) {}
 
@@ -56,7 +57,8 @@ final class Applier {
                 snapshot,
                 new UndoWriter(batch, stored.history(), undoRoom, before.time()),
                 before.catalog(),
-                stored.counters());
+                stored.counters(),
+                stored.truncator());
         prepared = new PreparedTracker(before.prepared());
         images = new OplogImages(batch, snapshot);
     }
@@ -147,7 +149,7 @@ final class Applier {
             }
         }
         data.endProposal();
-        commitTime.ifPresent(oplog::committedAt);
+        commitTime.ifPresent(committed -> oplog.committedAt(committed, stored.truncator()));
         long bytes = oplog.finish();
         if (bytes > 0) {
             oplogBytes += bytes;
@@ -187,12 +189,12 @@ final class Applier {
     }
 
     private void truncateOplog(long below) {
-        batch.deleteRange(Family.OPLOG, OplogRow.key(0, 0), OplogRow.key(below, 0));
+        stored.truncator().truncate(batch, Family.OPLOG, OplogRow.key(0, 0), OplogRow.key(below, 0));
         batch.put(
                 Family.META,
                 MetaRows.oplogFromKey(),
                 ByteBuffer.allocate(Long.BYTES).putLong(below).array());
-        CommitIndex.truncate(batch, below);
+        CommitIndex.truncate(batch, stored.truncator(), below);
         data.count(new Change.Count(Change.OPLOG, new DocumentSum(0, -images.truncate(below), 0), DocumentSum.NONE));
         stored.referenced().truncate(below);
     }

@@ -76,7 +76,15 @@ public final class CommitIndex implements AutoCloseable {
     }
 
     /** Lists a proposal's entries. {@code steps} maps the number of each step's first entry to the step. */
-    static void add(Batch batch, long commitTime, long appliedTime, NavigableMap<Integer, Integer> steps, int entries) {
+    static void add(
+            Batch batch,
+            LogTruncator truncator,
+            long commitTime,
+            long appliedTime,
+            NavigableMap<Integer, Integer> steps,
+            int entries) {
+        // The oplog can have been truncated beyond the commit time while the transaction was prepared.
+        truncator.include(Family.META, key(0, 0, 0), key(commitTime, 0, 0));
         batch.put(
                 Family.META,
                 marker(appliedTime),
@@ -97,9 +105,9 @@ public final class CommitIndex implements AutoCloseable {
         }
     }
 
-    static void truncate(Batch batch, long before) {
-        batch.deleteRange(Family.META, key(0, 0, 0), key(before, 0, 0));
-        batch.deleteRange(Family.META, marker(0), marker(before));
+    static void truncate(Batch batch, LogTruncator truncator, long before) {
+        truncator.truncate(batch, Family.META, key(0, 0, 0), key(before, 0, 0));
+        truncator.truncate(batch, Family.META, marker(0), marker(before));
     }
 
     private static byte[] key(long commitTime, int step, long appliedTime) {

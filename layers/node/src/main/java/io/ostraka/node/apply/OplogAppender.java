@@ -65,9 +65,9 @@ final class OplogAppender {
     }
 
     /** Makes change streams report the entries at a commit time, if their steps are known. */
-    void committedAt(long commitTime) {
+    void committedAt(long commitTime, LogTruncator truncator) {
         if (!steps.isEmpty()) {
-            CommitIndex.add(batch, commitTime, time, steps, entries);
+            CommitIndex.add(batch, truncator, commitTime, time, steps, entries);
         }
     }
 

@@ -97,15 +97,15 @@ public record RecordLog(int collection) {
     }
 
     /** Deletes the entries before the one that ends at a position. */
-    void truncate(Batch batch, StoreSnapshot store, Position position) {
+    void truncate(Batch batch, LogTruncator truncator, StoreSnapshot store, Position position) {
         if (position.count() > 0 && continues(store, position)) {
-            batch.deleteRange(Family.META, key(0), key(position.count()));
+            truncator.truncate(batch, Family.META, key(0), key(position.count()));
         }
     }
 
-    void delete(Batch batch) {
+    void delete(Batch batch, LogTruncator truncator) {
         batch.delete(Family.META, headKey());
-        batch.deleteRange(Family.META, key(0), key(Long.MAX_VALUE));
+        truncator.delete(batch, Family.META, key(0), key(Long.MAX_VALUE));
     }
 
     private byte[] headKey() {

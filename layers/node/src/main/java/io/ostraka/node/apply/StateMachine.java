@@ -121,6 +121,7 @@ public final class StateMachine implements ReplicatedState {
             return new Applier.StoreState(
                     history,
                     RedoLog.load(view),
+                    new LogTruncator(),
                     new ReferencedRecords(engine, ahead -> log.writeDerived(ahead)),
                     new HashMap<>());
         }
@@ -256,7 +257,7 @@ public final class StateMachine implements ReplicatedState {
     public void truncate(RecordLog records, RecordLog.Position position) {
         writeDerived(batch -> {
             try (StoreSnapshot view = engine.read()) {
-                records.truncate(batch, view, position);
+                records.truncate(batch, stored.truncator(), view, position);
             }
         });
     }

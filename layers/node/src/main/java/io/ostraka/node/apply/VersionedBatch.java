@@ -47,6 +47,7 @@ final class VersionedBatch {
     private final StoreSnapshot store;
     private final UndoWriter undo;
     private final Map<Integer, Counters> counters;
+    private final LogTruncator truncator;
     private final Set<Integer> counted = new HashSet<>();
     private final Set<Integer> created = new HashSet<>();
 
@@ -66,7 +67,13 @@ final class VersionedBatch {
 
     /** Starts a batch on top of {@code store}. It updates {@code counters}, which caches the stored ones. */
     VersionedBatch(
-            Batch batch, StoreSnapshot store, UndoWriter undo, Catalog catalog, Map<Integer, Counters> counters) {
+            Batch batch,
+            StoreSnapshot store,
+            UndoWriter undo,
+            Catalog catalog,
+            Map<Integer, Counters> counters,
+            LogTruncator truncator) {
+        this.truncator = truncator;
         this.batch = batch;
         this.store = store;
         this.undo = undo;
@@ -309,7 +316,7 @@ final class VersionedBatch {
             var _ = logEntry(collection);
         } else if (wasLogged && !isLogged(collection)) {
             logged.remove(collection);
-            new RecordLog(collection).delete(batch);
+            new RecordLog(collection).delete(batch, truncator);
         }
         if (before.isEmpty()) {
             created.add(collection);
