@@ -49,6 +49,7 @@ import io.ostraka.storage.directory.Stamp;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -132,12 +133,14 @@ public final class MemberProcess implements AutoCloseable {
     private final SynonymCollections synonyms;
     private final ClusterRole cluster;
     private final boolean strictStandalone;
+    private volatile Balancer.Limits balancerLimits;
     private volatile Throwable failure;
     private boolean stopping;
     private boolean closed;
 
     private MemberProcess(ProcessSettings process, Settings settings) {
         this.settings = settings;
+        balancerLimits = settings.balancer;
         foundation = new Foundation(process, "mongod");
         CompletableFuture<ClusterClient> client = new CompletableFuture<>();
         Member opened = null;
@@ -292,7 +295,7 @@ public final class MemberProcess implements AutoCloseable {
                         process.ids(),
                         foundation.address(),
                         member.set()::connectionString,
-                        settings.balancer,
+                        () -> balancerLimits,
                         new ConfigUsers(new MemberUserStore(member.snapshots(), member.atomicWrite(), member.set())),
                         () -> new RoutedIndexWorker(
                                 clusterServices(process, member.set().connectionString()))));
@@ -383,6 +386,12 @@ public final class MemberProcess implements AutoCloseable {
                         flow::setMinTicketsPerSecond),
                 diskReserve(),
                 keySampling(),
+                Parameters.Parameter.number(
+                        "autoMergerIntervalSecs",
+                        settings.balancer.merges().toSeconds(),
+                        0,
+                        Integer.MAX_VALUE,
+                        seconds -> balancerLimits = settings.balancer.withMerges(Duration.ofSeconds(seconds))),
                 Parameters.Parameter.atStartup("strictStandalone", strictStandalone),
                 Parameters.Parameter.number(
                         "scrubMegabytesPerSecond",

@@ -8,6 +8,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.PlacementVersion;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import java.util.List;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -30,6 +31,8 @@ import org.bson.types.ObjectId;
  */
 public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long version, boolean jumbo) {
 
+    private static final String HISTORY = "history";
+
     private static ChunkRow of(
             ObjectId id,
             UUID uuid,
@@ -39,7 +42,6 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
             ShardId shard,
             long version,
             BsonTimestamp since,
-            BsonArray history,
             boolean jumbo) {
         BsonDocument row = new BsonDocument("_id", new BsonObjectId(id))
                 .append("uuid", new BsonBinary(uuid))
@@ -48,7 +50,7 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
                 .append("shard", new BsonString(shard.name()))
                 .append("lastmod", new BsonTimestamp(version))
                 .append("onCurrentShardSince", since)
-                .append("history", history);
+                .append(HISTORY, history(since, shard));
         if (jumbo) {
             row.append("jumbo", BsonBoolean.TRUE);
         }
@@ -79,12 +81,7 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return document.get("onCurrentShardSince").asTimestamp();
     }
 
-    /** Owners, newest first: {@code {validAfter, shard}}. */
-    public BsonArray history() {
-        return document.get("history").asArray();
-    }
-
-    /** A first chunk: its history begins with its owner. */
+    /** Returns a chunk of a new collection. */
     public static ChunkRow first(
             ObjectId id,
             UUID uuid,
@@ -95,36 +92,35 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
             long version,
             BsonTimestamp since) {
         KeyRange range = new KeyRange(key.bounds().encode(min), key.bounds().encode(max));
-        return of(id, uuid, min, max, range, shard, version, since, entry(since, shard, new BsonArray()), false);
+        return of(id, uuid, min, max, range, shard, version, since, false);
     }
 
-    private static BsonArray entry(BsonTimestamp since, ShardId shard, BsonArray older) {
-        BsonArray history = new BsonArray();
-        history.add(new BsonDocument("validAfter", since).append("shard", new BsonString(shard.name())));
-        history.addAll(older);
-        return history;
+    /** Lists only the current owner, for tools and earlier releases. Past routing tables come from undo records. */
+    private static BsonArray history(BsonTimestamp since, ShardId shard) {
+        return new BsonArray(
+                List.of(new BsonDocument("validAfter", since).append("shard", new BsonString(shard.name()))));
     }
 
     /** This with other bounds: a part of a split chunk. */
     public ChunkRow part(ObjectId newId, ShardKey key, BsonDocument newMin, BsonDocument newMax, long newVersion) {
         KeyRange newRange =
                 new KeyRange(key.bounds().encode(newMin), key.bounds().encode(newMax));
-        return of(newId, uuid(), newMin, newMax, newRange, shard, newVersion, since(), history(), false);
+        return of(newId, uuid(), newMin, newMax, newRange, shard, newVersion, since(), false);
     }
 
     /** This under another version. */
     public ChunkRow at(long newVersion) {
-        return of(id(), uuid(), min(), max(), range, shard, newVersion, since(), history(), jumbo);
+        return of(id(), uuid(), min(), max(), range, shard, newVersion, since(), jumbo);
     }
 
     /** This owned by another shard from a time on. It stays jumbo, or the balancer could move it again at once. */
     public ChunkRow movedTo(ShardId to, long newVersion, BsonTimestamp when) {
-        return of(id(), uuid(), min(), max(), range, to, newVersion, when, entry(when, to, history()), jumbo);
+        return of(id(), uuid(), min(), max(), range, to, newVersion, when, jumbo);
     }
 
     /** This marked as one that cannot be split, or as one that can. */
     public ChunkRow jumbo(boolean is) {
-        return of(id(), uuid(), min(), max(), range, shard, version, since(), history(), is);
+        return of(id(), uuid(), min(), max(), range, shard, version, since(), is);
     }
 
     public Chunk toChunk() {
@@ -136,8 +132,25 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return document.toBson();
     }
 
-    /** Reads a stored chunk. Bounds from before a refinement of the key are extended. */
+    /** Whether a stored chunk lists its former owners, as releases up to 0.6.0 did without a limit. */
+    static boolean hasLongHistory(RawDocument row) {
+        RawCursor history = row.find(HISTORY);
+        return history != null && history.isArray() && history.document().find("1") != null;
+    }
+
+    /** Reads a stored chunk. Bounds from before a refinement of the key are extended, and former owners are left out. */
     public static ChunkRow of(RawDocument row, ShardKey key) {
+        if (hasLongHistory(row)) {
+            BsonDocument shortened = new BsonDocument();
+            for (RawCursor field = row.cursor(); field.next(); ) {
+                shortened.put(
+                        field.name(),
+                        field.nameEquals(HISTORY)
+                                ? new BsonArray(List.of(field.document().get("0")))
+                                : field.value());
+            }
+            return of(RawDocument.of(shortened), key);
+        }
         BsonDocument min = row.get("min").asDocument();
         if (min.size() < key.size()) {
             BsonDocument extended = row.toBson();

@@ -1,14 +1,17 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Ids;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -26,6 +29,8 @@ public final class PlacementHistory {
     public static final String HISTORY = "placementHistory";
     /** For how long is kept what is not so any more. */
     private static final long KEPT_SECONDS = 86_400;
+
+    static final int BATCH = 500;
 
     private final CatalogStore store;
     private final Ids ids;
@@ -73,35 +78,64 @@ public final class PlacementHistory {
     }
 
     /**
-     * Deletes the entries that were superseded more than a day ago. Those of the databases that a current shard brought into the
-     * cluster are only marked {@code expired}, because a change stream from before its addition needs them to detect skipped events.
+     * Deletes the entries that were superseded more than a day ago, and those of names that were dropped by then. The entries of the
+     * databases that a current shard brought into the cluster are only marked {@code expired}, because a change stream from before
+     * its addition needs them to detect skipped events.
      */
-    public void trim(long wallMillis, List<ShardRow> shards) {
-        Map<String, BsonTimestamp> additions = new HashMap<>();
-        shards.forEach(shard -> additions.put(shard.id().name(), shard.topologyTime()));
-        Map<String, BsonDocument> latest = new HashMap<>();
-        List<CatalogStore.Change> changes = new ArrayList<>();
-        for (BsonDocument entry : store.find(HISTORY, new BsonDocument())) {
-            BsonDocument other = latest.put(entry.getString("nss").getValue(), entry);
-            if (other == null) {
-                continue;
+    public void trim(long wallMillis, List<ShardRow> shards, Operation operation) {
+        Trim trim = new Trim(shards);
+        long cutoff = wallMillis / 1_000 - KEPT_SECONDS;
+        store.scan(HISTORY, entry -> {
+            operation.checkAlive();
+            if (Integer.toUnsignedLong(entry.get("timestamp").asTimestamp().getTime()) < cutoff) {
+                trim.visit(entry.toBson());
             }
-            boolean isNewer = entry.getTimestamp("timestamp").compareTo(other.getTimestamp("timestamp")) > 0;
-            BsonDocument newer = isNewer ? entry : other;
-            latest.put(entry.getString("nss").getValue(), newer);
-            BsonDocument older = isNewer ? other : entry;
-            if (Integer.toUnsignedLong(newer.getTimestamp("timestamp").getTime())
-                    >= wallMillis / 1_000 - KEPT_SECONDS) {
-                continue;
+        });
+        trim.commit();
+    }
+
+    /**
+     * One pass over the entries that are older than a day. The entries of a name are stored in the order of their times, so it holds
+     * only one entry for each name that existed at the time that it has reached.
+     */
+    private final class Trim {
+        private final Map<String, BsonTimestamp> additions = new HashMap<>();
+        private final Map<String, BsonDocument> latest = new HashMap<>();
+
+        /** The names with an expired entry. Their latest entry stays, so that the expired one is not taken for it. */
+        private final Set<String> pinned = new HashSet<>();
+
+        private final List<CatalogStore.Change> changes = new ArrayList<>();
+
+        Trim(List<ShardRow> shards) {
+            shards.forEach(shard -> additions.put(shard.id().name(), shard.topologyTime()));
+        }
+
+        void visit(BsonDocument entry) {
+            String name = entry.getString("nss").getValue();
+            BsonDocument superseded = latest.put(name, entry);
+            if (superseded != null && precedesAddition(superseded, additions)) {
+                pinned.add(name);
+                if (!superseded.containsKey("expired")) {
+                    changes.add(new CatalogStore.Change.Put(HISTORY, superseded.append("expired", BsonBoolean.TRUE)));
+                }
+            } else if (superseded != null) {
+                changes.add(new CatalogStore.Change.Delete(HISTORY, superseded.get("_id")));
             }
-            if (!precedesAddition(older, additions)) {
-                changes.add(new CatalogStore.Change.Delete(HISTORY, older.get("_id")));
-            } else if (!older.containsKey("expired")) {
-                changes.add(new CatalogStore.Change.Put(HISTORY, older.clone().append("expired", BsonBoolean.TRUE)));
+            if (entry.getArray("shards").isEmpty() && !pinned.contains(name)) {
+                latest.remove(name);
+                changes.add(new CatalogStore.Change.Delete(HISTORY, entry.get("_id")));
+            }
+            if (changes.size() >= BATCH) {
+                commit();
             }
         }
-        if (!changes.isEmpty()) {
-            store.commit(changes);
+
+        void commit() {
+            if (!changes.isEmpty()) {
+                store.commit(List.copyOf(changes));
+                changes.clear();
+            }
         }
     }
 

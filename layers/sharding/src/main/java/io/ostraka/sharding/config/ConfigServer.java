@@ -27,6 +27,7 @@ import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.config.balancer.BalancerCommands;
 import io.ostraka.sharding.config.balancer.CollectionBalancingCommands;
 import io.ostraka.sharding.config.balancer.Defragmenter;
+import io.ostraka.sharding.config.balancer.ExpiredChunkMerger;
 import io.ostraka.sharding.config.balancer.LoadCollector;
 import io.ostraka.sharding.config.balancer.LoadInputs;
 import io.ostraka.sharding.config.balancer.MigrationBlockers;
@@ -102,7 +103,7 @@ public final class ConfigServer implements AutoCloseable {
             Ids ids,
             String address,
             Supplier<String> connectionString,
-            Balancer.Limits balancer,
+            Supplier<Balancer.Limits> balancer,
             ClusterUsers users,
             Supplier<GlobalIndexWorker> indexWorkers) {}
 
@@ -200,7 +201,16 @@ public final class ConfigServer implements AutoCloseable {
         leases = new TemporaryCollectionLeases(services);
         Defragmenter defragmenter = new Defragmenter(
                 services, zones, merger, () -> untilClosed.task("defragmentation", Deadline.never(parts.clock())));
-        balancer = new Balancer(services, moves, defragmenter, loads, parts.balancer(), term);
+        ExpiredChunkMerger expiredChunks =
+                new ExpiredChunkMerger(services, zones, merger, moves, parts.balancer(), untilClosed);
+        balancer = new Balancer(
+                services,
+                moves,
+                defragmenter,
+                expiredChunks,
+                loads,
+                parts.balancer().get(),
+                term);
     }
 
     /** Binds late, because these steps run coordinators themselves. */
@@ -260,12 +270,15 @@ public final class ConfigServer implements AutoCloseable {
         server.services.driver().resume();
         server.services.moves().resume(migrations);
         server.balancer.start();
-        server.task("auto-merger").every(parts.balancer().merges(), server.merger::round);
+        Balancer.Limits limits = parts.balancer().get();
+        server.task("auto-merger").every(limits.idle(), server.merger::roundIfDue);
+        server.task("catalog-cleaner")
+                .start(Trigger.after(CatalogCleaner.INTERVAL), new CatalogCleaner(server.services));
         server.task("split-settings").every(SplitSettingsPublisher.INTERVAL, splitSettings::round);
         server.task("temporary-collection-leases").every(TemporaryCollectionLeases.INTERVAL, server.leases::expire);
         server.task("chunk-deletions")
                 .every(ChunkDeletions.INTERVAL, server.services.catalog().chunkDeletions()::round);
-        server.task("index-consistency").every(parts.balancer().indexLooks(), server.indexLooks::round);
+        server.task("index-consistency").every(limits.indexLooks(), server.indexLooks::round);
         server.globalIndexes.start(server.task("global-indexes"));
         server.task("config-addresses")
                 .start(

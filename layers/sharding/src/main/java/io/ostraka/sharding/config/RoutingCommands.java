@@ -71,7 +71,7 @@ import org.bson.BsonTimestamp;
  * The collections of a database are those that are tracked, each with a shard that has some of it. Without {@code full} the chunks are those changed since the version named, which the caller lays over what it has.
  */
 final class RoutingCommands {
-    private static final String ROUTERS = "mongos";
+    static final String ROUTERS = "mongos";
 
     private final ConfigServices services;
     private final ForeignShards foreign;

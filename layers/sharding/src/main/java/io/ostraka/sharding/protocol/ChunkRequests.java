@@ -86,23 +86,32 @@ public final class ChunkRequests {
     }
 
     /** Config server to shard: measures each {@code {min, max}} range, or estimates it without a scan. */
-    public record ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges, boolean estimate) {
+    public record ChunkSizesRequest(
+            Namespace namespace, List<BsonDocument> ranges, boolean estimate, boolean rangeDeletions) {
         public static final String NAME = "_shardsvrChunkSizes";
 
         public ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges) {
             this(namespace, ranges, false);
         }
 
+        public ChunkSizesRequest(Namespace namespace, List<BsonDocument> ranges, boolean estimate) {
+            this(namespace, ranges, estimate, false);
+        }
+
         public static ChunkSizesRequest parse(Fields fields) {
             return new ChunkSizesRequest(
                     Namespace.parse(fields.ownString()),
                     fields.array("ranges").stream().map(BsonValue::asDocument).toList(),
-                    fields.bool("estimate", false));
+                    fields.bool("estimate", false),
+                    fields.bool("rangeDeletions", false));
         }
 
         public BsonDocument toBson() {
             BsonDocument request = new BsonDocument(NAME, new BsonString(namespace.toString()))
                     .append("ranges", new BsonArray(ranges));
+            if (rangeDeletions) {
+                request.append("rangeDeletions", BsonBoolean.TRUE);
+            }
             return estimate ? request.append("estimate", BsonBoolean.TRUE) : request;
         }
     }

@@ -47,25 +47,29 @@ public final class MigrationReplies {
     }
 
     /** The size of each requested range, in order. */
-    public record ChunkSizesReply(List<Long> bytes) {
+    public record ChunkSizesReply(List<Long> bytes, boolean hasRangeDeletions) {
         public static ChunkSizesReply parse(BsonDocument reply) {
-            return new ChunkSizesReply(reply.getArray("bytes").stream()
-                    .map(size -> size.asInt64().getValue())
-                    .toList());
+            return new ChunkSizesReply(
+                    reply.getArray("bytes").stream()
+                            .map(size -> size.asInt64().getValue())
+                            .toList(),
+                    reply.getBoolean("hasRangeDeletions", BsonBoolean.FALSE).getValue());
         }
 
         public BsonDocument toBson() {
-            return new BsonDocument(
+            BsonDocument reply = new BsonDocument(
                     "bytes", new BsonArray(bytes.stream().map(BsonInt64::new).toList()));
+            return hasRangeDeletions ? reply.append("hasRangeDeletions", BsonBoolean.TRUE) : reply;
         }
     }
 
     /**
-     * A shard's report to the balancer. Earlier releases omit the last three fields.
+     * A shard's report to the balancer. Earlier releases omit the last four fields.
      *
      * @param bytes the owned bytes of each tracked collection
      * @param withoutKeyIndex the collections that lack an index on their shard key
      * @param untrackedBuilds the indexes that are being built on each untracked collection
+     * @param expiring the tracked collections that have a TTL index or option
      */
     public record DataSizesReply(
             Map<String, Long> bytes,
@@ -73,7 +77,8 @@ public final class MigrationReplies {
             Map<String, List<String>> untrackedBuilds,
             long freeBytes,
             boolean fsyncLocked,
-            int maxMigrations) {
+            int maxMigrations,
+            List<String> expiring) {
         public static DataSizesReply parse(BsonDocument reply) {
             Map<String, Long> bytes = new LinkedHashMap<>();
             reply.getDocument("bytes")
@@ -87,7 +92,8 @@ public final class MigrationReplies {
                     builds,
                     reply.getInt64("freeBytes", new BsonInt64(Long.MAX_VALUE)).getValue(),
                     reply.getBoolean("fsyncLocked", BsonBoolean.FALSE).getValue(),
-                    reply.getInt32("maxMigrations", new BsonInt32(1)).getValue());
+                    reply.getInt32("maxMigrations", new BsonInt32(1)).getValue(),
+                    Replies.strings(reply.getArray("expiring", new BsonArray())));
         }
 
         public BsonDocument toBson() {
@@ -100,7 +106,8 @@ public final class MigrationReplies {
                     .append("untrackedBuilds", builds)
                     .append("freeBytes", new BsonInt64(freeBytes))
                     .append("fsyncLocked", BsonBoolean.valueOf(fsyncLocked))
-                    .append("maxMigrations", new BsonInt32(maxMigrations));
+                    .append("maxMigrations", new BsonInt32(maxMigrations))
+                    .append("expiring", Replies.array(expiring));
         }
     }
 

@@ -35,6 +35,7 @@ public final class DataSizesCommand {
     private static DataSizesReply sizes(Snapshots snapshots, long freeBytes, boolean fsyncLocked, int maxMigrations) {
         Map<String, Long> bytes = new LinkedHashMap<>();
         List<String> withoutKeyIndex = new ArrayList<>();
+        List<String> expiring = new ArrayList<>();
         Map<String, List<String>> untrackedBuilds = new LinkedHashMap<>();
         try (Snapshot snapshot = snapshots.open()) {
             for (CollectionEntry entry : snapshot.catalog().all(CollectionTrait.TRACKED)) {
@@ -47,6 +48,11 @@ public final class DataSizesCommand {
                     withoutKeyIndex.add(name);
                 }
             }
+            for (CollectionEntry entry : snapshot.catalog().all(CollectionTrait.EXPIRING)) {
+                if (entry.ownership().isPresent()) {
+                    expiring.add(entry.namespace().toString());
+                }
+            }
             for (CollectionEntry entry : snapshot.catalog().all(CollectionTrait.BUILDING_INDEX)) {
                 if (entry.ownership().isEmpty()) {
                     List<String> building = entry.indexes().stream()
@@ -57,6 +63,7 @@ public final class DataSizesCommand {
                 }
             }
         }
-        return new DataSizesReply(bytes, withoutKeyIndex, untrackedBuilds, freeBytes, fsyncLocked, maxMigrations);
+        return new DataSizesReply(
+                bytes, withoutKeyIndex, untrackedBuilds, freeBytes, fsyncLocked, maxMigrations, expiring);
     }
 }

@@ -35,7 +35,7 @@ public final class SplitCommand {
 
     private SplitCommand() {}
 
-    /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...], estimate? }  →  { bytes: [n ...] }} */
+    /** {@code { _shardsvrChunkSizes: ns, ranges: [{min, max} ...], estimate?, rangeDeletions? }  →  { bytes: [n ...], hasRangeDeletions? }} */
     public static Command<?> sizes(Snapshots snapshots) {
         return CommandSpec.internal(ChunkSizesRequest.NAME, CommandRequirements.Kind.READ, ChunkSizesRequest::parse)
                 .handle((request, operation) -> {
@@ -51,8 +51,11 @@ public final class SplitCommand {
                         for (long size : RangeSizes.of(snapshot, entry, key, ranges, request.estimate(), operation)) {
                             bytes.add(size);
                         }
+                        boolean hasRangeDeletions = request.rangeDeletions()
+                                && RangeDeleter.trackedRanges(snapshot, entry.uuid())
+                                        .anyMatch(tracked -> ranges.stream().anyMatch(tracked::overlaps));
+                        return new ChunkSizesReply(bytes, hasRangeDeletions).toBson();
                     }
-                    return new ChunkSizesReply(bytes).toBson();
                 });
     }
 

@@ -18,6 +18,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.lock.LockTable;
+import java.util.Collections;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -370,5 +371,58 @@ class ClusterCatalogTest {
             assertThatThrownBy(open::get).hasMessageContaining("another operation");
         }
         assertThat(open.get()).isPresent();
+    }
+
+    private List<Integer> storedHistoryLengths() {
+        return store.find(ClusterCatalog.CHUNKS, new BsonDocument()).stream()
+                .map(chunk -> chunk.getArray("history").size())
+                .toList();
+    }
+
+    @Test
+    void aChunkListsOnlyItsCurrentOwner() {
+        for (int i = 0; i < 6; i++) {
+            MovePlan plan = plans.open(THINGS, at(i), KEY.bounds().max(), i % 2 == 0 ? B : A, false)
+                    .orElseThrow();
+            assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.COMMITTED);
+            plans.finish(plan.id(), new BsonDocument());
+        }
+        assertThat(store.find(ClusterCatalog.CHUNKS, new BsonDocument()))
+                .hasSize(7)
+                .allSatisfy(chunk -> assertThat(chunk.getArray("history"))
+                        .containsExactly(new BsonDocument("validAfter", chunk.get("onCurrentShardSince"))
+                                .append("shard", chunk.get("shard"))));
+    }
+
+    @Test
+    void longHistoriesOfAnEarlierReleaseAreShortenedInBatches() {
+        var _ = splits.split(
+                THINGS,
+                Optional.empty(),
+                IntStream.range(0, 39).mapToObj(ClusterCatalogTest::at).toList());
+        List<BsonDocument> before = store.find(ClusterCatalog.CHUNKS, new BsonDocument());
+        for (BsonDocument chunk : store.find(ClusterCatalog.CHUNKS, new BsonDocument())) {
+            chunk.getArray("history")
+                    .addAll(Collections.nCopies(500, BsonDocument.parse("{validAfter: Timestamp(1, 1), shard: 'b'}")));
+            store.commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.CHUNKS, chunk)));
+        }
+        ClusterCatalog upgraded = catalog();
+        assertThat(upgraded.chunks(THINGS))
+                .map(ChunkRow::toBson)
+                .as("the cached chunks")
+                .containsExactlyInAnyOrderElementsOf(before);
+
+        ChunkHistories histories = new ChunkHistories(upgraded);
+        Operation operation = Operation.ofProcess("shorten", "config", Deadline.never(Clock.SYSTEM));
+        store.failAfterCommits(1);
+        assertThatThrownBy(() -> histories.shorten(operation)).hasMessageContaining("stepped down");
+        assertThat(storedHistoryLengths()).contains(1, 501);
+
+        histories.shorten(operation);
+        assertThat(store.find(ClusterCatalog.CHUNKS, new BsonDocument())).isEqualTo(before);
+        histories.shorten(operation);
+        int scans = store.scans(ClusterCatalog.CHUNKS);
+        histories.shorten(operation);
+        assertThat(store.scans(ClusterCatalog.CHUNKS)).isEqualTo(scans);
     }
 }

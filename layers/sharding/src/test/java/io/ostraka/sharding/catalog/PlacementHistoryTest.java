@@ -1,7 +1,10 @@
 package io.ostraka.sharding.catalog;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -24,10 +27,16 @@ class PlacementHistoryTest {
     }
 
     private List<String> trimAfter(Duration delay, ShardRow... shards) {
-        history.trim(Duration.ofSeconds(store.tick().getTime()).plus(delay).toMillis(), List.of(shards));
+        history.trim(
+                Duration.ofSeconds(store.tick().getTime()).plus(delay).toMillis(),
+                List.of(shards),
+                Operation.ofProcess("trim", "config", Deadline.never(Clock.SYSTEM)));
         return store.find(PlacementHistory.HISTORY, new BsonDocument()).stream()
                 .map(entry -> entry.getString("nss").getValue() + " on "
-                        + entry.getArray("shards").getFirst().asString().getValue()
+                        + entry.getArray("shards").stream()
+                                .map(shard -> shard.asString().getValue())
+                                .findFirst()
+                                .orElse("none")
                         + (entry.containsKey("expired") ? ", expired" : ""))
                 .toList();
     }
@@ -53,5 +62,51 @@ class PlacementHistoryTest {
         assertThat(trimAfter(Duration.ofHours(23), a, b)).containsExactlyInAnyOrder("shop on a", "shop on b");
         assertThat(trimAfter(Duration.ofHours(25), a, b)).containsExactlyInAnyOrder("shop on a", "shop on b, expired");
         assertThat(trimAfter(Duration.ofHours(25), a)).containsExactly("shop on a");
+    }
+
+    private void drop(String database) {
+        store.commit(List.of(history.of(database, List.of())));
+    }
+
+    @Test
+    void aDroppedNameGoesAfterADay() {
+        ShardRow a = add("a");
+        place("gone", "a");
+        drop("gone");
+        place("again", "a");
+        drop("again");
+        place("again", "a");
+
+        assertThat(trimAfter(Duration.ofHours(23), a)).hasSize(5);
+        assertThat(trimAfter(Duration.ofHours(25), a)).containsExactly("again on a");
+    }
+
+    @Test
+    void theDropOfADatabaseThatAShardBroughtStaysAsLongAsTheShard() {
+        ShardRow a = add("a");
+        place("shop", "b");
+        ShardRow b = add("b");
+        drop("shop");
+        place("shop", "a");
+        drop("shop");
+
+        for (int pass = 0; pass < 2; pass++) {
+            assertThat(trimAfter(Duration.ofHours(25), a, b)).containsExactly("shop on b, expired", "shop on none");
+        }
+        assertThat(trimAfter(Duration.ofHours(25), a)).isEmpty();
+    }
+
+    @Test
+    void aLongHistoryIsTrimmedInBatchesAndResumesAfterAFailover() {
+        ShardRow a = add("a");
+        for (int i = 0; i < PlacementHistory.BATCH; i++) {
+            place("tenant" + i, "a");
+            drop("tenant" + i);
+        }
+        store.failAfterCommits(1);
+
+        assertThatThrownBy(() -> trimAfter(Duration.ofHours(25), a)).hasMessageContaining("stepped down");
+        assertThat(store.find(PlacementHistory.HISTORY, new BsonDocument())).hasSize(PlacementHistory.BATCH);
+        assertThat(trimAfter(Duration.ofHours(25), a)).isEmpty();
     }
 }

@@ -225,6 +225,10 @@ final class World implements AutoCloseable {
         return groups.stream().mapToLong(SimulatedGroup::loggedBytes).sum();
     }
 
+    Client clientOfConfigServer() {
+        return new Client(client, configAddress(), scheduler, ids);
+    }
+
     Client clientOfShard(int shard) {
         return new Client(client, members.get(1 + shard).address(), scheduler, ids);
     }

@@ -22,13 +22,15 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Consumer;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 
 /**
  * Periodically merges small adjacent chunks while the balancer is on, subject to {@code automerge} in {@code
  * config.settings} and the collection's {@code enableAutoMerge}. Skips jumbo chunks, recently migrated chunks and zone
- * boundaries. Empty chunks are usually pre-split, so they merge only if {@code enableAutoMerge} is explicitly true.
+ * boundaries. Empty chunks are usually pre-split, so they merge only if {@code enableAutoMerge} is explicitly true;
+ * {@link ExpiredChunkMerger} merges those that a TTL index has emptied.
  */
 public final class AutoMerger {
     /** Chunks whose sizes are asked for at once. */
@@ -42,19 +44,22 @@ public final class AutoMerger {
     private final ConfigServices services;
     private final Zones zones;
     private final ShardSizes sizes;
-    private final Balancer.Limits limits;
+    private final Supplier<Balancer.Limits> limits;
+    private final MergeTimer timer;
 
-    public AutoMerger(ConfigServices services, Zones zones, ShardSizes sizes, Balancer.Limits limits) {
+    public AutoMerger(ConfigServices services, Zones zones, ShardSizes sizes, Supplier<Balancer.Limits> limits) {
+        timer = new MergeTimer(services.clock(), limits);
         this.sizes = sizes;
         this.services = services;
         this.zones = zones;
         this.limits = limits;
     }
 
-    public void round(Operation operation) {
-        services.catalog()
-                .history()
-                .trim(services.clock().wallMillis(), services.catalog().shards());
+    /** Runs a round if its interval has passed. */
+    public void roundIfDue(Operation operation) {
+        if (!timer.restartIfDue()) {
+            return;
+        }
         boolean on = services.settings().automerge()
                 && services.settings().balancerOn()
                 && services.settings().inWindow(services.clock().wallMillis());
@@ -76,7 +81,7 @@ public final class AutoMerger {
                     skipped.add(shard);
                 }
             });
-            forEachRun(row, limits.settled(), skipped, run -> {
+            forEachRun(row, limits.get().settled(), skipped, run -> {
                 List<List<ChunkRow>> candidates = estimate ? groups(row, run, row.mergesEmpty(), true) : List.of(run);
                 candidates.forEach(chunks -> merge(row, chunks, row.mergesEmpty()));
             });
@@ -143,7 +148,8 @@ public final class AutoMerger {
         return bytes(row, chunks, false);
     }
 
-    private List<Long> bytes(CollectionRow row, List<ChunkRow> chunks, boolean estimate) {
+    /** Even as an estimate, only the size of an empty chunk is 0. */
+    List<Long> bytes(CollectionRow row, List<ChunkRow> chunks, boolean estimate) {
         Map<ShardId, List<ChunkRow>> byShard = chunks.stream().collect(Collectors.groupingBy(ChunkRow::shard));
         Map<ChunkRow, Long> all = new HashMap<>();
         byShard.forEach((shard, its) -> {

@@ -65,6 +65,12 @@ public final class Balancer {
                 Duration.ofHours(1),
                 Duration.ofMinutes(5),
                 Duration.ofMinutes(10));
+
+        /** Returns these limits with another interval between merges. A chunk has settled after one interval at the latest. */
+        public Limits withMerges(Duration interval) {
+            return new Limits(
+                    afterWork, idle, interval, interval.compareTo(settled) < 0 ? interval : settled, indexLooks);
+        }
     }
 
     private static final Logger LOG = LoggerFactory.getLogger(Balancer.class);
@@ -75,6 +81,7 @@ public final class Balancer {
     private final ConfigServices services;
     private final ChunkMigrations moves;
     private final Defragmenter defragmenter;
+    private final ExpiredChunkMerger expiredChunks;
     private final Limits limits;
     private final LoadInputs loads;
     private final DecisionLog decisions;
@@ -95,12 +102,14 @@ public final class Balancer {
             ConfigServices services,
             ChunkMigrations moves,
             Defragmenter defragmenter,
+            ExpiredChunkMerger expiredChunks,
             LoadInputs loads,
             Limits limits,
             TaskScope term) {
         this.loads = loads;
         decisions = new DecisionLog(services);
         this.defragmenter = defragmenter;
+        this.expiredChunks = expiredChunks;
         this.services = services;
         this.moves = moves;
         this.limits = limits;
@@ -205,6 +214,7 @@ public final class Balancer {
             return limits.idle();
         }
 
+        boolean merges = expiredChunks.step(survey, unavailable);
         ClusterState state = withFailingLast(moves.clusterState(survey));
         ClusterLoad load = loads.load(state, Set.of());
         BalancerPolicy.Plan plan = BalancerPolicy.plan(state, load, running);
@@ -224,7 +234,7 @@ public final class Balancer {
         if (followed) {
             return Duration.ZERO;
         }
-        if ((settled && moveDatabase(unavailable)) || defragments) {
+        if ((settled && moveDatabase(unavailable)) || defragments || merges) {
             return limits.afterWork();
         }
         return limits.idle();
