@@ -1,167 +1,189 @@
 package io.ostraka.storage;
 
-import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.LinkedHashMap;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
-import java.util.Objects;
-import java.util.concurrent.atomic.AtomicIntegerArray;
+import java.util.NavigableMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Remembers where slow seeks found only tombstones, so that the next seek starts behind them. Queues, TTL indexes and
- * capped collections seek to the same deleted keys again and again. One instance per column family. Thread-safe.
+ * Remembers the key ranges of one column family in which scans found only tombstones, so that later scans jump over them; see
+ * decision 110. Queues, TTL indexes and indexed counters read across the same deleted keys again and again.
+ *
+ * <p>A scan knows nothing of the writes after its snapshot. If there were any, its range is only watched, and serves reads once a
+ * scan with a later snapshot has found it empty too. Each put removes its key from the ranges before it becomes visible, so reads
+ * need no lock. Thread-safe.
  */
 @NullMarked
 final class EmptyRanges {
-    private static final int MAX_IDENTS = 128;
-    private static final int MAX_WATCHES = 16;
+    static final int MAX_RANGES = 2_048;
     private static final int MAX_KEY_BYTES = 512;
-    /** Older ranges serve readers whose snapshots precede the newest one. */
-    private static final int MAX_RANGES = 4;
 
-    private static final int WRITES_BETWEEN_RANGES = 64;
-    private static final int MIN_DELETES = 64;
+    /** A range that is being refilled is forgotten after this many splits. */
+    private static final int MAX_SPLITS = 8;
 
-    /** From this sequence number on, there is no key from the watch's start up to, but excluding, {@code end}. */
+    /** A merged range serves only the snapshots that all its parts served, so parts first age by this many written keys. */
+    static final int MERGE_AGE = 1_024;
+
+    /**
+     * No key from {@code start} up to, but excluding, {@code end} has been put after the sequence number {@code since}.
+     *
+     * @param confirmed whether the range was empty then
+     */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Range(long sequence, byte[] end) {}
-
-    /** Follows the writes beyond a seek target. */
-    private static final class Watch {
-        private final byte[] start;
-        private final boolean backwards;
-        private final List<Range> ranges = new ArrayList<>();
-        private long since;
-        /** The nearest key written after the batch at {@code since}. */
-        private byte @Nullable [] nearestPut;
-
-        Watch(byte[] start, boolean backwards, long since) {
-            this.start = start;
-            this.backwards = backwards;
-            this.since = since;
-        }
-
-        boolean precedes(byte[] one, byte[] other) {
-            return (backwards ? Arrays.compareUnsigned(other, one) : Arrays.compareUnsigned(one, other)) < 0;
-        }
-
-        byte[] end(long snapshot) {
-            for (Range range : ranges) {
-                if (range.sequence() <= snapshot) {
-                    return range.end();
-                }
-            }
-            return start;
-        }
-
-        void put(byte[] key) {
-            if (!precedes(key, start) && (nearestPut == null || precedes(key, nearestPut))) {
-                byte[] limit = bounded(key);
-                nearestPut = limit;
-                ranges.replaceAll(range -> precedes(limit, range.end()) ? new Range(range.sequence(), limit) : range);
-            }
-        }
-
-        void extend(byte[] found, long snapshot, long newest) {
-            if (snapshot >= since + (ranges.isEmpty() ? 0 : WRITES_BETWEEN_RANGES) && precedes(end(snapshot), found)) {
-                boolean written = nearestPut != null && snapshot < newest && precedes(nearestPut, found);
-                ranges.addFirst(new Range(snapshot, written ? Objects.requireNonNull(nearestPut) : bounded(found)));
-                if (ranges.size() > MAX_RANGES) {
-                    ranges.removeLast();
-                }
-                since = newest;
-                nearestPut = null;
-            }
-        }
-
-        /** Gives up on long keys instead of retaining them. */
-        private byte[] bounded(byte[] key) {
-            return key.length <= MAX_KEY_BYTES ? key : start;
+    private record Range(byte[] start, byte[] end, long since, boolean confirmed, int splits) {
+        boolean serves(long snapshot) {
+            return confirmed && since <= snapshot;
         }
     }
 
-    private final Map<Integer, List<Watch>> watches = new LinkedHashMap<>(16, 0.75f, true);
-    /** By hash of the ident. Only seeks where something was deleted are timed. */
-    private final AtomicIntegerArray deletes = new AtomicIntegerArray(1_024);
+    /** Disjoint ranges by their start. */
+    private final NavigableMap<byte[], Range> ranges = new ConcurrentSkipListMap<>(Arrays::compareUnsigned);
 
+    /** The first sequence number of the latest batch for this column family. */
     private long newest;
 
-    boolean hasTombstones(int ident) {
-        return deletes.get(Math.floorMod(ident, deletes.length())) >= MIN_DELETES;
+    /** Returns the first key from {@code key} on that the snapshot may have. */
+    byte[] skipFrom(byte[] key, long snapshot) {
+        byte[] reached = key;
+        for (Range range = containing(reached); range != null && range.serves(snapshot); range = containing(reached)) {
+            reached = range.end();
+        }
+        return reached;
     }
 
-    /** Returns a seek target that finds the same row in the snapshot. */
-    synchronized byte[] skip(int ident, byte[] target, boolean backwards, long snapshot) {
-        Watch watch = covering(ident, target, backwards, snapshot);
-        return watch == null ? target : watch.end(snapshot);
+    /** Returns the lowest key from which the snapshot is known to have nothing below {@code end}. */
+    byte[] skipBelow(byte[] end, long snapshot) {
+        byte[] reached = end;
+        for (Range range = reaching(reached); range != null && range.serves(snapshot); range = reaching(reached)) {
+            reached = range.start();
+        }
+        return reached;
     }
 
-    /** Records that a slow seek found no row before {@code found}. */
-    synchronized void learn(int ident, byte[] target, boolean backwards, long snapshot, byte[] found) {
-        Watch watch = covering(ident, target, backwards, snapshot);
-        if (watch == null) {
-            if (target.length > MAX_KEY_BYTES) {
-                return;
-            }
-            watch = new Watch(target, backwards, newest);
-            List<Watch> own = watches.computeIfAbsent(ident, _ -> new ArrayList<>());
-            if (own.size() == MAX_WATCHES) {
-                own.removeLast();
-            }
-            own.add(watch);
-            if (watches.size() > MAX_IDENTS) {
-                watches.remove(watches.keySet().iterator().next());
+    private @Nullable Range containing(byte[] key) {
+        Map.Entry<byte[], Range> floor = ranges.floorEntry(key);
+        return floor != null && precedes(key, floor.getValue().end()) ? floor.getValue() : null;
+    }
+
+    private @Nullable Range reaching(byte[] end) {
+        Map.Entry<byte[], Range> lower = ranges.lowerEntry(end);
+        return lower != null && !precedes(lower.getValue().end(), end) ? lower.getValue() : null;
+    }
+
+    /** Records that a snapshot has no key from {@code start} up to, but excluding, {@code end}. */
+    synchronized void learn(byte[] start, byte[] end, long snapshot) {
+        if (!precedes(start, end)) {
+            return;
+        }
+        byte[] reached = start;
+        for (Range known : overlapping(start, end)) {
+            addUnknown(reached, known.start(), snapshot);
+            reached = known.end();
+            if (!known.confirmed() && known.since() <= snapshot) {
+                ranges.remove(known.start());
+                add(new Range(
+                        precedes(known.start(), start) ? start : known.start(),
+                        precedes(end, known.end()) ? end : known.end(),
+                        snapshot,
+                        true,
+                        0));
             }
         }
-        watch.extend(found, snapshot, newest);
+        addUnknown(reached, end, snapshot);
+        mergeAged(overlapping(start, end), snapshot - MERGE_AGE);
+        evictIfFull();
     }
 
-    private @Nullable Watch covering(int ident, byte[] target, boolean backwards, long snapshot) {
-        List<Watch> own = watches.getOrDefault(ident, List.of());
-        for (int i = 0; i < own.size(); i++) {
-            Watch watch = own.get(i);
-            if (watch.backwards == backwards
-                    && !watch.precedes(target, watch.start)
-                    && !watch.precedes(watch.end(snapshot), target)) {
-                own.addFirst(own.remove(i));
-                return watch;
+    private void addUnknown(byte[] start, byte[] end, long snapshot) {
+        add(new Range(start, end, Math.max(snapshot, newest), snapshot >= newest, 0));
+    }
+
+    private void add(Range range) {
+        if (precedes(range.start(), range.end())
+                && range.start().length <= MAX_KEY_BYTES
+                && range.end().length <= MAX_KEY_BYTES
+                && range.splits() <= MAX_SPLITS) {
+            ranges.put(range.start(), range);
+        }
+    }
+
+    private void mergeAged(List<Range> sorted, long oldSnapshot) {
+        Range previous = null;
+        for (Range range : sorted) {
+            if (previous != null
+                    && previous.serves(oldSnapshot)
+                    && range.serves(oldSnapshot)
+                    && Arrays.equals(previous.end(), range.start())) {
+                previous = new Range(previous.start(), range.end(), Math.max(previous.since(), range.since()), true, 0);
+                ranges.put(previous.start(), previous);
+                ranges.remove(range.start());
+            } else {
+                previous = range;
             }
         }
-        return null;
     }
 
-    /** Discards the ranges of an ident that gains unknown keys at {@code sequence}. */
-    synchronized void forget(int ident, long sequence) {
+    /** Forgets the older half. A range that is still needed costs two more scans. */
+    private void evictIfFull() {
+        if (ranges.size() > MAX_RANGES) {
+            ranges.values().stream()
+                    .sorted(Comparator.comparingLong(Range::since))
+                    .limit(ranges.size() - MAX_RANGES / 2L)
+                    .forEach(range -> ranges.remove(range.start()));
+        }
+    }
+
+    private List<Range> overlapping(byte[] start, byte[] end) {
+        Range first = containing(start);
+        return List.copyOf(
+                ranges.subMap(first == null ? start : first.start(), end).values());
+    }
+
+    /** Discards the ranges that may gain keys of an ingested file at {@code sequence}. Both bounds are keys of the file. */
+    synchronized void forget(byte[] first, byte[] last, long sequence) {
         newest = sequence;
-        watches.remove(ident);
+        overlapping(first, Keys.successor(last)).forEach(range -> ranges.remove(range.start()));
     }
 
-    /** Shrinks the ranges that a batch is about to write into. */
+    /** Splits the ranges that a batch is about to write into, and discards those of dropped collections and indexes. */
     synchronized void beforeWrite(List<Batch.Write> writes, long sequence) {
-        int previous = -1;
-        boolean counted = false;
-        List<Watch> own = List.of();
+        if (writes.isEmpty()) {
+            return;
+        }
+        newest = sequence;
+        if (ranges.isEmpty()) {
+            return;
+        }
         for (Batch.Write write : writes) {
-            if (write.key().length < Integer.BYTES) {
-                continue;
-            }
-            newest = sequence;
-            int ident = Keys.getInt(write.key(), 0);
-            if (ident != previous) {
-                previous = ident;
-                counted = hasTombstones(ident);
-                own = watches.getOrDefault(ident, List.of());
-            }
             if (write.kind() == Batch.Kind.PUT) {
-                for (int i = 0; i < own.size(); i++) {
-                    own.get(i).put(write.key());
-                }
-            } else if (write.kind() == Batch.Kind.DELETE && !counted) {
-                counted = deletes.incrementAndGet(Math.floorMod(ident, deletes.length())) >= MIN_DELETES;
+                split(write.key());
+            } else if (write.kind() == Batch.Kind.DELETE_RANGE && precedes(write.key(), write.value())) {
+                ranges.subMap(write.key(), write.value())
+                        .values()
+                        .removeIf(range -> !precedes(write.value(), range.end()));
             }
         }
+    }
+
+    private void split(byte[] key) {
+        Range range = containing(key);
+        if (range != null) {
+            ranges.remove(range.start());
+            add(new Range(range.start(), key, range.since(), range.confirmed(), range.splits() + 1));
+            add(new Range(Keys.successor(key), range.end(), range.since(), range.confirmed(), range.splits() + 1));
+            evictIfFull();
+        }
+    }
+
+    int size() {
+        return ranges.size();
+    }
+
+    private static boolean precedes(byte[] one, byte[] other) {
+        return Arrays.compareUnsigned(one, other) < 0;
     }
 }

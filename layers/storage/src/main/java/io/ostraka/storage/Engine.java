@@ -18,14 +18,12 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArraySet;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.locks.ReentrantReadWriteLock;
-import java.util.function.BooleanSupplier;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
-import org.rocksdb.RocksDB;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SizeApproximationFlag;
 import org.rocksdb.Slice;
@@ -255,14 +253,13 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    /** Returns a condition that holds once no snapshot sees a state older than the current one. */
-    public BooleanSupplier olderSnapshotsClosed() {
-        return withStore("read the sequence number", store -> {
-            long sequence = store.database().getLatestSequenceNumber();
-            RocksDB database = store.database();
-            return () ->
-                    !database.isOwningHandle() || views.stream().allMatch(snapshot -> snapshot.sequence() >= sequence);
-        });
+    /** Returns the open snapshots that see a state older than the current one. */
+    public OlderSnapshots olderSnapshots() {
+        long sequence =
+                withStore("read the sequence number", store -> store.database().getLatestSequenceNumber());
+        return new OlderSnapshots(views.stream()
+                .filter(snapshot -> snapshot.sequence() < sequence)
+                .toList());
     }
 
     /** Writes all memtables to files, all families together. */

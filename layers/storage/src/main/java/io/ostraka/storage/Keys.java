@@ -47,6 +47,11 @@ public final class Keys {
         throw new IllegalArgumentException("a prefix of 0xFF bytes alone has no end");
     }
 
+    /** Returns the lowest key above a key. */
+    public static byte[] successor(byte[] key) {
+        return Arrays.copyOf(key, key.length + 1);
+    }
+
     /** Whether a scan in the given direction reaches one key before another. */
     public static boolean precedes(byte[] one, byte[] other, boolean backwards) {
         int order = Arrays.compareUnsigned(one, other);

@@ -87,6 +87,7 @@ final class MergedRows implements Rows {
     /** Moves to the nearest visible row from the current key. */
     private boolean settle(boolean mayStay) {
         value = null; // The request is charged for one value at a time.
+        long hidden = 0;
         for (boolean inclusive = mayStay; ; inclusive = false) {
             if (!inclusive && isBelowOnKey()) {
                 belowValid = backwards ? below.previous() : below.next();
@@ -106,6 +107,7 @@ final class MergedRows implements Rows {
             if (visible || (backwards ? Arrays.compareUnsigned(key, low) < 0 : isAboveRange())) {
                 return visible;
             }
+            SnapshotRows.checkLongMove(++hidden);
         }
     }
 
@@ -144,11 +146,6 @@ final class MergedRows implements Rows {
     @Override
     public byte[] shortValue() {
         return value == null ? below.shortValue() : value;
-    }
-
-    @Override
-    public boolean hasTombstones() {
-        return below.hasTombstones();
     }
 
     @Override

@@ -42,9 +42,6 @@ public interface Rows extends AutoCloseable {
     /** Like {@link #value}, but faster for values that are mostly empty, as those of indexes are. */
     byte[] shortValue();
 
-    /** Whether many of these rows were deleted recently, so that reading beyond a range may be slow. */
-    boolean hasTombstones();
-
     @Override
     void close();
 }

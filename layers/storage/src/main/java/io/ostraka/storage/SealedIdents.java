@@ -20,7 +20,7 @@ final class SealedIdents {
     private final Set<Integer> idents = ConcurrentHashMap.newKeySet();
 
     SealedIdents(RocksDB database, ColumnFamilyHandle meta) throws RocksDBException {
-        try (StoreIterator walk = StoreIterator.below(database, meta, new byte[] {PREFIX + 1}, null, false)) {
+        try (StoreIterator walk = StoreIterator.unlimited(database, meta, new byte[] {PREFIX + 1}, null)) {
             RocksIterator rows = walk.iterator();
             for (rows.seek(new byte[] {PREFIX}); rows.isValid(); rows.next()) {
                 idents.add(Keys.getInt(rows.key(), 1));

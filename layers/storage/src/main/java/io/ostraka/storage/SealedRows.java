@@ -134,7 +134,7 @@ final class SealedRows implements Rows {
 
     /** Moves to the nearer of both cursors' rows, skipping deleted ones. */
     private boolean settle() {
-        while (true) {
+        for (long hidden = 0; ; SnapshotRows.checkLongMove(++hidden)) {
             looseValue = null;
             Block block = blocks.current();
             byte[] sealedKey = block == null ? null : block.key(row);
@@ -217,11 +217,6 @@ final class SealedRows implements Rows {
     @Override
     public byte[] shortValue() {
         return value();
-    }
-
-    @Override
-    public boolean hasTombstones() {
-        return loose.hasTombstones();
     }
 
     @Override

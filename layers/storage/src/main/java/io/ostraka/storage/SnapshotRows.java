@@ -2,7 +2,7 @@ package io.ostraka.storage;
 
 import io.ostraka.core.check.Check;
 import io.ostraka.core.check.CheckedMode;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Cancellation;
 import java.util.Arrays;
 import java.util.Objects;
 import java.util.function.Supplier;
@@ -11,12 +11,23 @@ import org.jspecify.annotations.Nullable;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.RocksIterator;
 
-/** A cursor over a RocksDB snapshot. */
+/**
+ * A cursor over a RocksDB snapshot. RocksDB stops a move after {@link StoreIterator#MAX_SKIPPED_KEYS}, and the cursor resumes it
+ * beyond the {@link EmptyRanges} that it knows. In between it holds no lock, and its request can yield or be killed.
+ */
 @NullMarked
 final class SnapshotRows implements Rows {
-    private static final long SLOW_SEEK_NANOS = 20_000;
+    /** A short move always finishes, as the cleanup of a killed request expects. */
+    private static final int UNINTERRUPTED_KEYS = 4_096;
+
     private static final int KEY_BUFFER_BYTES = 64;
     private static final byte[] EMPTY = new byte[0];
+
+    private enum Outcome {
+        ROW,
+        END,
+        STOPPED
+    }
 
     private final StoreSnapshot snapshot;
     private final Family family;
@@ -26,6 +37,7 @@ final class SnapshotRows implements Rows {
     private final Supplier<StoreIterator> reopen;
 
     private boolean released;
+    private boolean onRow;
     private boolean recentlyUsed = true;
 
     private final byte[] from;
@@ -35,8 +47,10 @@ final class SnapshotRows implements Rows {
 
     private boolean closed;
 
-    /** Null unless all rows belong to one collection or index. */
-    private final @Nullable EmptyRanges emptyRanges;
+    private final EmptyRanges emptyRanges;
+
+    /** The key at which the last stopped move must resume. */
+    private byte[] stop = EMPTY;
 
     private final byte[] keyBuffer = new byte[KEY_BUFFER_BYTES];
     private byte[] to;
@@ -50,27 +64,36 @@ final class SnapshotRows implements Rows {
         walk = opener.get();
         iterator = walk.iterator();
         reopen = opener;
-        emptyRanges = from.length == Integer.BYTES && Arrays.equals(to, Keys.ofInt(Keys.getInt(from, 0) + 1))
-                ? snapshot.emptyRanges(family)
-                : null;
+        emptyRanges = snapshot.emptyRanges(family);
     }
 
-    private void position(byte[] target, boolean backwards) {
-        seekPastTombstones(target, backwards);
-        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(target) + snapshot.sequence())) {
-            checkPosition(target, backwards);
+    /** Lets a request yield or be killed during a move that has skipped this many keys. */
+    static void checkLongMove(long skippedKeys) {
+        if (skippedKeys > UNINTERRUPTED_KEYS && skippedKeys % StoreIterator.MAX_SKIPPED_KEYS == 0) {
+            Cancellation.check();
         }
     }
 
+    private boolean position(byte[] target, boolean backwards) {
+        Outcome outcome = jump(target, backwards);
+        boolean found = outcome == Outcome.STOPPED ? resume(target, backwards) : outcome == Outcome.ROW;
+        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(target) + snapshot.sequence())) {
+            checkPosition(target, backwards, found);
+        }
+        return found;
+    }
+
     /** Repeats a seek without the remembered empty ranges, the iterator pool and the Bloom filter. */
-    private void checkPosition(byte[] target, boolean backwards) {
+    private synchronized void checkPosition(byte[] target, boolean backwards, boolean found) {
+        check();
         try (StoreIterator fresh = snapshot.openUnpooled(family, to)) {
             if (backwards) {
                 fresh.iterator().seekForPrev(target);
             } else {
                 fresh.iterator().seek(target);
             }
-            StoreChecks.checkAnswer("an iterator", target, keyInRange(iterator), keyInRange(fresh.iterator()));
+            StoreChecks.checkAnswer(
+                    "an iterator", target, found ? keyInRange(iterator) : null, keyInRange(fresh.iterator()));
         }
     }
 
@@ -79,45 +102,56 @@ final class SnapshotRows implements Rows {
         return found != null && !Keys.precedes(found, from, false) && Keys.precedes(found, to, false) ? found : null;
     }
 
-    /** Seeks the iterator, skipping known tombstones. Timing affects only what is remembered, never the result. */
-    private void seekPastTombstones(byte[] target, boolean backwards) {
-        if (emptyRanges == null
-                || !emptyRanges.hasTombstones(Keys.getInt(from, 0))
-                || Arrays.compareUnsigned(target, to) > 0) {
-            seekIterator(target, backwards);
-            return;
+    /** Seeks to a key, or beyond the known tombstones from there on. */
+    private synchronized Outcome jump(byte[] target, boolean backwards) {
+        check();
+        snapshot.countSeek(family);
+        if (!backwards) {
+            iterator.seek(emptyRanges.skipFrom(target, snapshot.sequence()));
+            return outcome(false);
         }
-        int ident = Keys.getInt(from, 0);
-        byte[] start = emptyRanges.skip(ident, target, backwards, snapshot.sequence());
-        long began = Clock.SYSTEM.nanos();
-        seekIterator(start, backwards);
-        if (Clock.SYSTEM.nanos() - began > SLOW_SEEK_NANOS) {
-            byte[] found = checked(iterator.isValid()) ? iterator.key() : backwards ? from : to;
-            emptyRanges.learn(
-                    ident,
-                    target,
-                    backwards,
-                    snapshot.sequence(),
-                    Arrays.compareUnsigned(found, from) < 0 ? from : found);
+        byte[] emptyFrom = emptyRanges.skipBelow(endAbove(target), snapshot.sequence());
+        if (Arrays.compareUnsigned(emptyFrom, from) <= 0) {
+            onRow = false;
+            return Outcome.END;
         }
+        iterator.seekForPrev(Arrays.compareUnsigned(emptyFrom, target) < 0 ? emptyFrom : target);
+        return outcome(true);
     }
 
-    private void seekIterator(byte[] target, boolean backwards) {
-        snapshot.countSeek(family);
-        if (backwards) {
-            iterator.seekForPrev(target);
-        } else {
-            iterator.seek(target);
+    /** Returns the exclusive end of the keys that a backward seek can reach. */
+    private byte[] endAbove(byte[] target) {
+        return Arrays.compareUnsigned(target, to) < 0 ? Keys.successor(target) : to;
+    }
+
+    /** Continues a stopped move, and remembers that there was no row from {@code origin} on. */
+    private boolean resume(byte[] origin, boolean backwards) {
+        Outcome outcome = Outcome.STOPPED;
+        for (long stops = 1; outcome == Outcome.STOPPED; stops++) {
+            checkLongMove(stops * StoreIterator.MAX_SKIPPED_KEYS);
+            outcome = jump(stop, backwards);
         }
+        boolean found = outcome == Outcome.ROW;
+        if (backwards) {
+            emptyRanges.learn(found ? Keys.successor(key()) : from, endAbove(origin), snapshot.sequence());
+        } else {
+            emptyRanges.learn(origin, found ? key() : to, snapshot.sequence());
+        }
+        return found;
     }
 
     @Override
-    public synchronized boolean seekRange(byte[] low, byte[] high, boolean backwards) {
+    public boolean seekRange(byte[] low, byte[] high, boolean backwards) {
+        narrow(high);
+        return backwards ? seekBack(high) : seek(low);
+    }
+
+    private synchronized void narrow(byte[] high) {
         check();
         to = high;
         narrowed = true;
+        onRow = false;
         walk.endBefore(high);
-        return backwards ? seekBack(high) : seek(low);
     }
 
     @Override
@@ -126,36 +160,50 @@ final class SnapshotRows implements Rows {
     }
 
     @Override
-    public synchronized boolean seek(byte[] at) {
-        check();
-        byte[] wanted = Arrays.compareUnsigned(at, from) < 0 ? from : at;
-
-        position(wanted, false);
-        return isOn(true);
+    public boolean seek(byte[] at) {
+        return position(Arrays.compareUnsigned(at, from) < 0 ? from : at, false);
     }
 
     @Override
-    public synchronized boolean last() {
-        check();
-
-        position(to, true);
-        return isOn(false);
+    public boolean last() {
+        return position(to, true);
     }
 
     @Override
-    public synchronized boolean seekBack(byte[] wanted) {
-        check();
-
-        position(wanted, true);
-        return isOn(false);
+    public boolean seekBack(byte[] wanted) {
+        return position(wanted, true);
     }
 
     @Override
-    public synchronized boolean next() {
-        check();
+    public boolean next() {
+        return finish(step(false), false);
+    }
 
-        iterator.next();
-        return isOn(true);
+    @Override
+    public boolean previous() {
+        return finish(step(true), true);
+    }
+
+    private synchronized Outcome step(boolean backwards) {
+        check();
+        if (backwards) {
+            iterator.prev();
+        } else {
+            iterator.next();
+        }
+        return outcome(backwards);
+    }
+
+    private boolean finish(Outcome outcome, boolean backwards) {
+        if (outcome != Outcome.STOPPED) {
+            return outcome == Outcome.ROW;
+        }
+        byte[] origin = stop;
+        boolean found = resume(origin, backwards);
+        if (CheckedMode.ENABLED && CheckedMode.samples(Arrays.hashCode(origin) + snapshot.sequence())) {
+            checkPosition(origin, backwards, found);
+        }
+        return found;
     }
 
     @Override
@@ -164,23 +212,13 @@ final class SnapshotRows implements Rows {
     }
 
     @Override
-    public synchronized long skip(long count) {
-        check();
+    public long skip(long count) {
         for (long steps = 0; steps < count; steps++) {
-            iterator.next();
-            if (!isOn(true)) {
+            if (!next()) {
                 return steps;
             }
         }
         return count;
-    }
-
-    @Override
-    public synchronized boolean previous() {
-        check();
-
-        iterator.prev();
-        return isOn(false);
     }
 
     @Override
@@ -210,26 +248,24 @@ final class SnapshotRows implements Rows {
         return iterator.value(buffer);
     }
 
-    /** A forward move cannot leave the range at its lower end. */
-    private boolean isOn(boolean forwards) {
+    /** RocksDB knows only the upper bound, so a backward move checks the lower one. Throws if the move failed. */
+    private Outcome outcome(boolean backwards) {
         key = null;
-        if (!iterator.isValid()) {
-            return checked(false);
+        onRow = false;
+        if (iterator.isValid()) {
+            onRow = !backwards || Arrays.compareUnsigned(key(), from) >= 0;
+            return onRow ? Outcome.ROW : Outcome.END;
         }
-        // Only the upper bound is RocksDB's; walking backwards the lower one is ours.
-        return forwards || Arrays.compareUnsigned(key(), from) >= 0;
-    }
-
-    /** Throws if the iterator ended because of an error. */
-    private boolean checked(boolean on) {
-        if (!on) {
-            try {
-                iterator.status();
-            } catch (RocksDBException e) {
+        try {
+            iterator.status();
+            return Outcome.END;
+        } catch (RocksDBException e) {
+            if (!ManualCompaction.isIncomplete(e)) {
                 throw snapshot.scanFailed(e);
             }
+            stop = walk.stoppedAt();
+            return Outcome.STOPPED;
         }
-        return on;
     }
 
     private void check() {
@@ -246,7 +282,7 @@ final class SnapshotRows implements Rows {
             }
             if (key != null) {
                 iterator.seek(key);
-                Check.that(checked(iterator.isValid()), "a snapshot keeps its rows");
+                Check.that(outcome(false) == Outcome.ROW, "a snapshot keeps its rows");
             }
         }
     }
@@ -259,7 +295,7 @@ final class SnapshotRows implements Rows {
         boolean idle = !recentlyUsed && !released && !closed;
         recentlyUsed = false;
         if (idle) {
-            key = iterator.isValid() ? iterator.key() : null;
+            key = onRow ? iterator.key() : null;
             walk.close();
             released = true;
         }
@@ -273,10 +309,5 @@ final class SnapshotRows implements Rows {
         }
         closed = true;
         snapshot.closed(this, walk);
-    }
-
-    @Override
-    public boolean hasTombstones() {
-        return emptyRanges != null && emptyRanges.hasTombstones(Keys.getInt(from, 0));
     }
 }

@@ -52,7 +52,8 @@ record StoreHandles(
                 batch.addTable(table);
                 long visible = database.getLatestSequenceNumber();
                 cache.evict(table.ident(), table.numbers(), visible);
-                Objects.requireNonNull(emptyRanges.get(Family.RECORDS)).forget(table.ident(), visible);
+                Objects.requireNonNull(emptyRanges.get(Family.RECORDS))
+                        .forget(table.firstKey(), table.lastKey(), visible);
             }
         }
         boolean written = false;
@@ -146,6 +147,8 @@ record StoreHandles(
                 throw e;
             }
 
+            Map<Family, EmptyRanges> emptyRanges = new EnumMap<>(Family.class);
+            handles.keySet().forEach(family -> emptyRanges.put(family, new EmptyRanges()));
             StoreHandles opened = new StoreHandles(
                     store,
                     handles,
@@ -153,7 +156,7 @@ record StoreHandles(
                     options,
                     resources.newRecordCache(),
                     sealed,
-                    new EnumMap<>(Map.of(Family.RECORDS, new EmptyRanges(), Family.INDEX, new EmptyRanges())),
+                    emptyRanges,
                     new IndexCompaction(),
                     guard,
                     new BatchEncoder(),

@@ -18,6 +18,9 @@ final class StoreIterator implements AutoCloseable {
     /** Capacity of a reusable upper bound. A longer bound is rounded up to fit. */
     static final int BOUND_BYTES = 512;
 
+    /** A move ends with the status Incomplete after it has skipped this many tombstones and invisible versions. */
+    static final int MAX_SKIPPED_KEYS = 128;
+
     private static final int READAHEAD_BYTES = 256 << 10;
 
     /** The memory of the upper bound, if it can change. */
@@ -36,11 +39,15 @@ final class StoreIterator implements AutoCloseable {
             AbstractSlice<?> upper,
             Optional<ByteBuffer> bound,
             Snapshot at,
-            boolean sequential) {
+            boolean sequential,
+            int maxSkippedKeys) {
         this.upper = upper;
         this.bound = bound;
         // A seek uses the Bloom filter if all keys up to the bound share the filtered prefix.
-        options = new ReadOptions().setIterateUpperBound(upper).setAutoPrefixMode(bound.isPresent());
+        options = new ReadOptions()
+                .setIterateUpperBound(upper)
+                .setAutoPrefixMode(bound.isPresent())
+                .setMaxSkippableInternalKeys(maxSkippedKeys);
         if (at != null) {
             options.setSnapshot(at);
         }
@@ -57,17 +64,31 @@ final class StoreIterator implements AutoCloseable {
      */
     static StoreIterator below(
             RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at, boolean sequential) {
-        return new StoreIterator(database, family, new Slice(to), Optional.empty(), at, sequential);
+        return new StoreIterator(database, family, new Slice(to), Optional.empty(), at, sequential, MAX_SKIPPED_KEYS);
+    }
+
+    /** Opens an iterator below the exclusive bound {@code to} whose moves never stop early. */
+    static StoreIterator unlimited(RocksDB database, ColumnFamilyHandle family, byte[] to, Snapshot at) {
+        return new StoreIterator(database, family, new Slice(to), Optional.empty(), at, false, 0);
     }
 
     /** Opens an iterator whose bound and snapshot can change. Call {@link #moveTo} before using it. */
     static StoreIterator reusable(RocksDB database, ColumnFamilyHandle family, byte[] to) {
         ByteBuffer bound = ByteBuffer.allocateDirect(BOUND_BYTES).put(0, to);
-        return new StoreIterator(database, family, new DirectSlice(bound, to.length), Optional.of(bound), null, false);
+        return new StoreIterator(
+                database, family, new DirectSlice(bound, to.length), Optional.of(bound), null, false, MAX_SKIPPED_KEYS);
     }
 
     RocksIterator iterator() {
         return iterator;
+    }
+
+    /**
+     * Returns the key that an incomplete move was examining. RocksDB calls it the property {@code rocksdb.iterator.internal-key}.
+     * Its Java API lacks iterator properties, but {@code key()} returns the same field, as {@code TombstoneScanTest} checks.
+     */
+    byte[] stoppedAt() {
+        return iterator.key();
     }
 
     /** Moves to a snapshot with the given sequence number. */

@@ -255,7 +255,7 @@ public final class StoreSnapshot implements AutoCloseable {
 
     /** Opens an iterator that shares no state with earlier reads. The caller must close it before this snapshot can close. */
     StoreIterator openUnpooled(Family family, byte[] to) {
-        return StoreIterator.below(database, engine.handle(family), to, shared.snapshot, false);
+        return StoreIterator.unlimited(database, engine.handle(family), to, shared.snapshot);
     }
 
     private synchronized SnapshotRows pooledRows(IteratorPool.Prefix prefix) {
@@ -291,6 +291,22 @@ public final class StoreSnapshot implements AutoCloseable {
                 .filter(_ -> iterator.iterator().isOwningHandle())
                 .ifPresentOrElse(prefix -> engine.idle().give(prefix, iterator), iterator::close);
         open.remove(rows);
+    }
+
+    /** Whether this snapshot is open and has a key in a range, so that compaction must keep data there. */
+    public boolean retainsKeys(Family family, byte[] from, byte[] to) {
+        try (Rows rows = base.openRows(family, from, to, false)) {
+            return rows.first();
+        } catch (CommandException e) {
+            if (!base.closed) {
+                throw e;
+            }
+            return false;
+        }
+    }
+
+    boolean isClosed() {
+        return base.closed;
     }
 
     /** Estimates the present size of a range of keys, whatever this snapshot's age. */

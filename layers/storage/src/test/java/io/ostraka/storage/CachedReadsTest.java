@@ -7,7 +7,6 @@ import io.ostraka.core.key.RecordId;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.List;
 import java.util.NavigableMap;
 import java.util.Random;
@@ -169,18 +168,5 @@ class CachedReadsTest {
             Arrays.stream(ids).forEach(id -> RECORDS.put(batch, id, new byte[] {1}));
             var _ = engine.write(batch);
         }
-    }
-
-    @Test
-    void anEmptyRangeServesLaterSnapshotsUntilAKeyIsWrittenIntoIt() {
-        EmptyRanges ranges = new EmptyRanges();
-        byte[] head = RECORDS.key(RecordId.of(500));
-        byte[] inside = RECORDS.key(RecordId.of(20));
-        ranges.beforeWrite(Collections.nCopies(100, new Batch.Write(Batch.Kind.DELETE, inside, inside, 0, 0)), 1);
-        ranges.learn(7, RECORDS.start(), false, 100, head);
-        assertThat(ranges.skip(7, RECORDS.start(), false, 100)).isEqualTo(head);
-        assertThat(ranges.skip(7, RECORDS.start(), false, 99)).isEqualTo(RECORDS.start());
-        ranges.beforeWrite(List.of(new Batch.Write(Batch.Kind.PUT, inside, inside, 0, 0)), 101);
-        assertThat(ranges.skip(7, RECORDS.start(), false, 101)).isEqualTo(inside);
     }
 }

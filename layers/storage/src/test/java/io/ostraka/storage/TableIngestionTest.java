@@ -191,7 +191,7 @@ class TableIngestionTest {
         try (StoreSnapshot before = engine.read();
                 RecordWatch watch = engine.watchRecords(7)) {
             assertThat(STORE.get(before, id(2))).isNull();
-            before.emptyRanges(Family.RECORDS).learn(7, STORE.start(), false, before.sequence(), STORE.end());
+            before.emptyRanges(Family.RECORDS).learn(STORE.start(), STORE.end(), before.sequence());
             write(batch -> batch.ingest(table(1, 3)));
 
             try (StoreSnapshot after = engine.read()) {
@@ -199,7 +199,7 @@ class TableIngestionTest {
                     assertThat(STORE.get(before, id(2))).isNull();
                     assertThat(STORE.get(after, id(2))).isEqualTo(DOCUMENT.toByteArray());
                 }
-                assertThat(after.emptyRanges(Family.RECORDS).skip(7, STORE.start(), false, after.sequence()))
+                assertThat(after.emptyRanges(Family.RECORDS).skipFrom(STORE.start(), after.sequence()))
                         .isEqualTo(STORE.start());
             }
             assertThat(watch.hasChanged(3)).isTrue();

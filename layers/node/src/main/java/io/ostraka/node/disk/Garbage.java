@@ -3,6 +3,7 @@ package io.ostraka.node.disk;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
 import io.ostraka.storage.RangeSweep.Target;
+import io.ostraka.storage.StoreSnapshot;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
 
@@ -37,6 +38,11 @@ record Garbage(Kind kind, int ident, List<Range> ranges, long bytes, long counte
 
     Key key() {
         return new Key(kind, ident);
+    }
+
+    /** Whether a snapshot has keys in the ranges. One that was opened before a collection was created has none. */
+    boolean isRetainedBy(StoreSnapshot snapshot) {
+        return ranges.stream().anyMatch(range -> snapshot.retainsKeys(range.family(), range.from(), range.to()));
     }
 
     /** Returns the current size of the ranges, with their live data. */

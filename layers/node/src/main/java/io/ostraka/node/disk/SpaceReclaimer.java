@@ -9,6 +9,7 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.Family;
+import io.ostraka.storage.OlderSnapshots;
 import io.ostraka.storage.RangeSweep;
 import io.ostraka.storage.TableListing;
 import java.util.ArrayDeque;
@@ -87,7 +88,7 @@ final class SpaceReclaimer {
             return;
         }
         surveyedNanos = clock.nanos();
-        snapshots.pruneCounters();
+
         try (Snapshot snapshot = snapshots.open()) {
             queue(new GarbageSurvey(engine, snapshot, diskLow, sweptSizes)
                     .run(machine.retainedDrops().keySet()));
@@ -104,12 +105,15 @@ final class SpaceReclaimer {
         Map<Family, Long> live = new EnumMap<>(Family.class);
         obsolete.forEach((family, bytes) ->
                 live.put(family, Math.max(0, GarbageSurvey.familyBytes(engine, family) - bytes)));
-        BooleanSupplier released = engine.olderSnapshotsClosed();
+        OlderSnapshots older = engine.olderSnapshots();
         for (Garbage garbage : found) {
             Job earlier = jobs.get(garbage.key());
             // Later deletions can make the output fit.
             if (earlier == null || (earlier.lackedSpace && garbage.bytes() > earlier.garbage.bytes())) {
-                Job job = new Job(garbage, released, earlier == null ? clock.nanos() : earlier.retryNanos);
+                Job job = new Job(
+                        garbage,
+                        older.closedIf(garbage::isRetainedBy),
+                        earlier == null ? clock.nanos() : earlier.retryNanos);
                 for (Garbage.Range range : garbage.ranges()) {
                     TableListing listing =
                             tables.computeIfAbsent(range.family(), family -> new TableListing(engine, family, clock));

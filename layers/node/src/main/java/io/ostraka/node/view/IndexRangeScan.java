@@ -55,7 +55,7 @@ final class IndexRangeScan implements Source.Walk<Source.Entry> {
         uniqueFields = index.isUnique() && index.definition().isOrdered()
                 ? index.definition().descending()
                 : null;
-        commonEnd = !backwards && ranges.size() > FEW_RANGES && !rows.hasTombstones()
+        commonEnd = !backwards && ranges.size() > FEW_RANGES
                 ? store.from(ranges.getLast().high())
                 : null;
     }

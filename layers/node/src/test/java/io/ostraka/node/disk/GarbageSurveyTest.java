@@ -7,6 +7,7 @@ import io.ostraka.node.catalog.CatalogChange;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.member.TestMember;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.storage.Engine;
 import io.ostraka.storage.IndexStore;
 import java.nio.file.Path;
 import java.util.Base64;
@@ -15,6 +16,7 @@ import java.util.List;
 import java.util.Random;
 import java.util.Set;
 import java.util.UUID;
+import java.util.function.BooleanSupplier;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -60,6 +62,32 @@ class GarbageSurveyTest {
     private static List<Garbage> survey(TestMember test) {
         try (Snapshot snapshot = test.member().snapshot()) {
             return new GarbageSurvey(test.member().engine(), snapshot, false, new HashMap<>()).run(Set.of());
+        }
+    }
+
+    @Test
+    void aSweepWaitsOnlyForTheSnapshotsThatSeeItsCollection(@TempDir Path directory) {
+        try (TestMember test = new TestMember(directory)) {
+            Engine engine = test.member().engine();
+            create(test, new Namespace("test", "old"));
+            try (Snapshot before = test.member().snapshot()) {
+                Namespace later = new Namespace("test", "later");
+                create(test, later);
+                engine.flush();
+                Snapshot during = test.member().snapshot();
+                int ident = during.catalog().get(later).ident();
+                test.member().collections().change(later, test.operation(), (unit, _) -> {
+                    unit.changes().catalog(new CatalogChange.Drop(ident));
+                    return true;
+                });
+                Garbage garbage = survey(test).getFirst();
+                BooleanSupplier released = engine.olderSnapshots().closedIf(garbage::isRetainedBy);
+
+                assertThat(garbage.isRetainedBy(before.store())).isFalse();
+                assertThat(released.getAsBoolean()).isFalse();
+                during.close();
+                assertThat(released.getAsBoolean()).isTrue();
+            }
         }
     }
 }
