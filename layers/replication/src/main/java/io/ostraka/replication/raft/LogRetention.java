@@ -23,8 +23,8 @@ final class LogRetention {
     /** A follower that replies but stores nothing for this long is stalled, as on a full disk or under fsyncLock. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(90);
 
-    /** Ratis keeps about 100 bytes of heap per log entry. */
-    private static final long MAX_ENTRIES = HeapShare.RAFT_LOG_INDEX.bytes() / 100;
+    /** Ratis keeps about 211 bytes of heap per log entry. */
+    private static final long MAX_ENTRIES = HeapShare.RAFT_LOG_INDEX.bytes() / 211;
 
     /** Lets a member catch up after a restart. Its disk is probably as full as this one, with no room for a checkpoint. */
     private static final long LOW_DISK_SEGMENTS = 2;
