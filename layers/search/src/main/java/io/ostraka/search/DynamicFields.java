@@ -2,13 +2,14 @@ package io.ostraka.search;
 
 import io.ostraka.query.search.Mappings;
 import java.util.HashSet;
+import java.util.List;
 import java.util.Set;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * The undeclared paths that have Lucene fields of their own. Each field costs memory, and documents can have any number of paths, so
- * later ones use the {@link OverflowFields}. A path never changes sides. Thread-safe.
+ * later ones use the {@link OverflowFields}. A path changes sides only when the index is rebuilt; see {@link LivePaths}. Thread-safe.
  */
 @NullMarked
 final class DynamicFields {
@@ -51,6 +52,10 @@ final class DynamicFields {
 
     synchronized int size() {
         return paths.size();
+    }
+
+    synchronized List<String> paths() {
+        return List.copyOf(paths);
     }
 
     synchronized String toStored() {

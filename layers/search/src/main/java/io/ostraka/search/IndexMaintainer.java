@@ -125,7 +125,8 @@ final class IndexMaintainer implements AutoCloseable {
                 if (latest.filter(SearchIndex::isReady).isEmpty()) {
                     predecessor(ident, spec, latest.isEmpty()).ifPresent(indexes::add);
                 }
-                indexes.add(latest.orElseGet(() -> new SearchIndex(parts, ident, spec, progress)));
+                indexes.addAll(latest.map(this::withReplacement)
+                        .orElseGet(() -> List.of(new SearchIndex(parts, ident, spec, progress))));
             }
             wanted.put(ident, List.copyOf(indexes));
             unused.removeAll(indexes);
@@ -137,6 +138,19 @@ final class IndexMaintainer implements AutoCloseable {
             index.close(false);
             dropped.add(index.path);
         }
+    }
+
+    /** Returns an index and the one that is being built to replace it, or only that one once it is ready. */
+    private List<SearchIndex> withReplacement(SearchIndex index) {
+        if (!index.wantsRebuild()) {
+            return List.of(index);
+        }
+        SearchIndex replacement = of(index.ident)
+                .filter(other -> other.spec.equals(index.spec))
+                .skip(1)
+                .findFirst()
+                .orElseGet(index::replacement);
+        return replacement.isReady() ? List.of(replacement) : List.of(index, replacement);
     }
 
     /** Returns the earlier definition that answers searches, or will once it is open. After a restart, only its files are left. */

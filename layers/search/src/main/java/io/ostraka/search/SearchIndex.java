@@ -17,6 +17,7 @@ import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchIndexStatus.Phase;
 import io.ostraka.storage.directory.DiskState;
 import java.io.IOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Objects;
 import java.util.Optional;
@@ -46,6 +47,8 @@ final class SearchIndex {
     private static final long COMMIT_MILLIS = 15_000;
     private static final long RETRY_MILLIS = 3_000;
     private static final long POLL_MILLIS = 50;
+    private static final long PATH_CHECK_MILLIS = TimeUnit.MINUTES.toMillis(1);
+    private static final long MIN_REBUILD_INTERVAL_MILLIS = TimeUnit.DAYS.toMillis(1);
 
     /** A reader with the checkpoint at which it was opened. */
     private record Published(DirectoryReader reader, DynamicFields fields, IndexCheckpoint checkpoint) {}
@@ -68,21 +71,51 @@ final class SearchIndex {
     private @Nullable IndexFeeder feeder;
     private Deadline nextCommit;
     private Deadline nextOpen;
+    private Deadline nextPathCheck;
+    private boolean wantsRebuild;
 
     /** Opens no files yet. {@code unlocked} rings whenever a waiting search should try again. */
     SearchIndex(SearchParts parts, int ident, SearchIndexSpec spec, Signal unlocked) {
+        this(parts, ident, spec, unlocked, storedDirectory(parts, ident, spec), 0);
+    }
+
+    private SearchIndex(
+            SearchParts parts, int ident, SearchIndexSpec spec, Signal unlocked, Path path, long firstPathCheckMillis) {
         this.parts = parts;
         this.ident = ident;
         this.spec = spec;
         this.unlocked = unlocked;
         mappings = spec.mappings();
-        path = parts.directory()
-                .resolve(ident + "-"
-                        + Long.toHexString(
-                                IndexFields.hash(RawDocument.of(spec.toBson()).toByteArray())));
+        this.path = path;
+        nextPathCheck = new Deadline(
+                parts.clock(), parts.clock().nanos() + TimeUnit.MILLISECONDS.toNanos(firstPathCheckMillis));
         log = new RecordLog(ident);
         nextOpen = new Deadline(parts.clock(), parts.clock().nanos());
         nextCommit = Deadline.in(parts.clock(), COMMIT_MILLIS);
+    }
+
+    /** A definition has two directories, so that it can be rebuilt in one while the other answers searches. */
+    private static Path directory(SearchParts parts, int ident, SearchIndexSpec spec, boolean second) {
+        long hash = IndexFields.hash(RawDocument.of(spec.toBson()).toByteArray());
+        return parts.directory().resolve(ident + "-" + Long.toHexString(second ? ~hash : hash));
+    }
+
+    private static Path storedDirectory(SearchParts parts, int ident, SearchIndexSpec spec) {
+        Path second = directory(parts, ident, spec, true);
+        return Files.isDirectory(second) && IndexFeeder.builtDefinition(second).isPresent()
+                ? second
+                : directory(parts, ident, spec, false);
+    }
+
+    /** Whether a rebuild would free dynamic fields that live documents need. Only for the background thread. */
+    boolean wantsRebuild() {
+        return wantsRebuild;
+    }
+
+    /** Returns an index of the same definition in the other directory. */
+    SearchIndex replacement() {
+        Path other = directory(parts, ident, spec, path.equals(directory(parts, ident, spec, false)));
+        return new SearchIndex(parts, ident, spec, unlocked, other, MIN_REBUILD_INTERVAL_MILLIS);
     }
 
     boolean isQueryable() {
@@ -176,6 +209,10 @@ final class SearchIndex {
         if (nextCommit.hasPassed() && !isDiskFull()) {
             open.commit();
             nextCommit = Deadline.in(parts.clock(), COMMIT_MILLIS);
+        }
+        if (ready && nextPathCheck.hasPassed() && open.fields().size() == DynamicFields.MAX_FIELDS) {
+            wantsRebuild = wantsRebuild || LivePaths.wouldFitAfterRebuild(reader, open.fields());
+            nextPathCheck = Deadline.in(parts.clock(), PATH_CHECK_MILLIS);
         }
         lastError = "";
         return scanned || (applies && !open.checkpoint().position().equals(head));

@@ -10,6 +10,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.Collation;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.ArrayList;
@@ -137,6 +138,21 @@ class SearchPageTest {
         full.matches("range: {path: 'n', lte: 3}", 2);
         full.matches("in: {path: 'n', value: [3, 9]}", 2);
         full.rejects("{$search: {" + ALL + ", sort: {n: 1}}}", "beyond the 1000 dynamic fields");
+    }
+
+    @Test
+    void thePathsOfDeletedDocumentsMakeRoomForNewOnes() {
+        String wide = IntStream.range(0, 998).mapToObj(i -> "f" + i + ": 1").collect(Collectors.joining(", "));
+        Searches rotated = Searches.create(database, "rotated", DYNAMIC, "{_id: 1, " + wide + "}");
+        rotated.collection().deleteOne(new Document("_id", 1));
+        rotated.collection().insertMany(Searches.parse("{_id: 2, a: 'red', b: 'red', n: 4}, {_id: 3, n: 3}"));
+
+        Awaiting.await(() -> {
+            rotated.matches("text: {path: 'b', query: 'red'}", 2);
+
+            return rotated.collection().listSearchIndexes().first().getLong("numDynamicFields") == 4;
+        });
+        rotated.finds("{$search: {" + ALL + ", sort: {n: 1}}}", 3, 2);
     }
 
     @Test
