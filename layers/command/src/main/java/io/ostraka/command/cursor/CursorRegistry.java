@@ -56,6 +56,10 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
     private final Clock clock;
     private final Ids ids;
     private final Map<Long, Entry> open = new ConcurrentHashMap<>();
+
+    /** Its monitor is held while a cursor is added to or removed from both this and {@link #open}. */
+    private final CursorIndex index = new CursorIndex();
+
     private final LongAdder totalOpened = new LongAdder();
     private final LongAdder timedOut = new LongAdder();
     private volatile Duration idle;
@@ -105,12 +109,29 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
                     "Cannot open a cursor: the limit of %d is reached. Close unused cursors.", open.size());
         }
         entry.reserveBuffers(operation);
+        entry.usedAt = clock.nanos();
         while (true) {
             long id = ids.random() & Long.MAX_VALUE;
-            if (id != 0 && open.putIfAbsent(id, entry) == null) {
-                entry.usedAt = clock.nanos();
-                return id;
+            synchronized (index) {
+                if (id != 0 && open.putIfAbsent(id, entry) == null) {
+                    index.add(id, entry.owners);
+                    return id;
+                }
             }
+        }
+    }
+
+    private Optional<Entry> remove(long id) {
+        synchronized (index) {
+            Optional<Entry> removed = Optional.ofNullable(open.remove(id));
+            removed.ifPresent(entry -> index.remove(id, entry.owners));
+            return removed;
+        }
+    }
+
+    private List<Long> ownedBy(CursorIndex.Owner owner) {
+        synchronized (index) {
+            return index.of(owner);
         }
     }
 
@@ -146,7 +167,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             entry.usedAt = clock.nanos();
             entry.nanosLeft = operation.deadline().nanosLeft();
             if (entry.giveBack(ended)) {
-                open.remove(id, entry);
+                var _ = remove(id);
                 entry.close();
             }
         }
@@ -173,14 +194,9 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
     /** Kills a cursor, or returns false if it is unknown. A cursor in use closes when its request ends. */
     public boolean kill(long id) {
-        Entry entry = open.remove(id);
-        if (entry == null) {
-            return false;
-        }
-        if (entry.end()) {
-            entry.close();
-        }
-        return true;
+        Optional<Entry> removed = remove(id);
+        removed.filter(Entry::end).ifPresent(Entry::close);
+        return removed.isPresent();
     }
 
     /** Ends a cursor if it is of that namespace: {@code killCursors}. */
@@ -196,24 +212,23 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
     /** Ends all cursors of a session. */
     public void killSession(RawDocument lsid) {
-        killIf(entry -> entry.lsid.filter(lsid::equals).isPresent());
+        ownedBy(new CursorIndex.OfSession(lsid)).forEach(this::kill);
     }
 
     /** Kills the cursors that were opened on a connection. */
     public void killOpenedOn(Connection connection) {
-        killIf(entry -> entry.owner.connection().equals(connection));
+        ownedBy(new CursorIndex.OfConnection(connection)).forEach(this::kill);
     }
 
     /** Returns the commands of the open cursors that were opened on a connection. */
     public Stream<RawDocument> openedOn(Connection connection) {
-        return open.values().stream()
-                .filter(entry -> entry.owner.connection().equals(connection))
-                .map(entry -> entry.opened);
+        return ownedBy(new CursorIndex.OfConnection(connection)).stream()
+                .flatMap(id -> originatingCommand(id).stream());
     }
 
     /** Ends the cursors that were opened in a transaction. */
     public void killTransaction(RawDocument lsid, long number) {
-        killIf(entry -> entry.lsid.filter(lsid::equals).isPresent() && entry.isOf(number));
+        ownedBy(new CursorIndex.OfTransaction(lsid, number)).forEach(this::kill);
     }
 
     /** Closes the cursors that have timed out. */
@@ -277,6 +292,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
+        private final List<CursorIndex.Owner> owners;
         private final boolean timeLimited;
         private volatile long nanosLeft;
         private volatile long usedAt;
@@ -291,6 +307,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
 
         Entry(OpenCursor cursor, String namespace, Operation opener, boolean noTimeout) {
             owner = opener.client();
+            owners = CursorIndex.ownersOf(opener);
             memory = charges.new Charge(owner.user());
             this.cursor = cursor;
             this.namespace = namespace;

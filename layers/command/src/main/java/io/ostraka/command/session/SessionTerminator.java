@@ -6,10 +6,12 @@ import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import java.util.Collection;
 import java.util.LinkedHashSet;
 import java.util.Set;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 
 /** Ends sessions with their cursors, operations and transactions. Thread-safe. */
 public final class SessionTerminator {
@@ -63,11 +65,15 @@ public final class SessionTerminator {
 
     /** Ends idle sessions. A session with a running operation is not idle. */
     public void expire() {
-        for (RawDocument lsid : sessions.expire()) {
-            boolean busy = operations.all().stream()
-                    .anyMatch(operation ->
-                            operation.options().lsid().filter(lsid::equals).isPresent());
-            if (busy) {
+        Collection<RawDocument> expired = sessions.expire();
+        if (expired.isEmpty()) {
+            return;
+        }
+        Set<RawDocument> busy = operations.all().stream()
+                .flatMap(operation -> operation.options().lsid().stream())
+                .collect(Collectors.toSet());
+        for (RawDocument lsid : expired) {
+            if (busy.contains(lsid)) {
                 sessions.used(lsid);
             } else {
                 end(lsid);
