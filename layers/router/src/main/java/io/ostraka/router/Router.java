@@ -259,6 +259,12 @@ public final class Router implements AutoCloseable {
         health.add(() -> services.config().mismatch().map(reason -> Health.Problem.warning("otherCluster", reason)));
         tasks.task("router-ping").interruptible().start(Trigger.NOW, ping);
         tasks.task("default-concerns").interruptible().every(Duration.ofSeconds(1), _ -> concerns.refreshIfExpired());
+        tasks.task("routing-expiry").every(Duration.ofDays(1), _ -> {
+            // While the config servers are unreachable, nothing could be loaded again.
+            if (ping.problem().isEmpty()) {
+                services.cache().forgetUnused();
+            }
+        });
         tasks.housekeeping("housekeeping", () -> {
             ends.expire();
             monitor.traffic().tick();

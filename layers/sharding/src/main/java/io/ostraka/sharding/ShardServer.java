@@ -60,6 +60,7 @@ import io.ostraka.sharding.state.StoredRows;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.sharding.transaction.TransactionService;
 import io.ostraka.wire.client.ClusterClient;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -109,6 +110,7 @@ public final class ShardServer implements AutoCloseable {
     private final TransactionService transactions;
     private final TaskScope term;
     private final DirectAccessCopier directAccess;
+    private final PlacementRefresher refresher;
 
     private volatile boolean primary;
 
@@ -131,7 +133,7 @@ public final class ShardServer implements AutoCloseable {
                 () -> identity().orElseThrow().shard(),
                 clock,
                 member.history()::orphanDelayMillis);
-        PlacementRefresher refresher = new PlacementRefresher(placements, config, clock, parts.refreshes());
+        refresher = new PlacementRefresher(placements, config, clock, parts.refreshes());
         deleter = new RangeDeleter(
                 member.snapshots(),
                 member.orphanDeleter(),
@@ -296,6 +298,10 @@ public final class ShardServer implements AutoCloseable {
         resharder.start();
         mover.start();
         term.task("write-block-cleaner").every(WriteBlockCleaner.INTERVAL, blocks::check);
+        term.task("placement-expiry")
+                .every(
+                        Duration.ofHours(1),
+                        _ -> refresher.forgetAbsent(member.snapshots().catalog()));
         transactions.start();
         // A config server that is also a shard stores the originals of the parameters.
         ConfigLink.ClusterCheckListener copier = guard.isOfShard() ? this::copyParameters : (_, _, _) -> {};

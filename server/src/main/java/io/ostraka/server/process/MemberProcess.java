@@ -10,6 +10,7 @@ import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
+import io.ostraka.command.dispatch.Usage;
 import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.Async;
@@ -60,6 +61,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
 import java.util.function.Function;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -192,6 +194,7 @@ public final class MemberProcess implements AutoCloseable {
                     member.rules(),
                     cluster.gate(),
                     analyzer);
+            trackUsage();
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             startTasks(process);
         } catch (RuntimeException e) {
@@ -205,6 +208,16 @@ public final class MemberProcess implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Makes {@code top} follow the catalog. The database {@code local} has a store of its own. */
+    private void trackUsage() {
+        Usage usage = foundation.dispatcher().counters().usage();
+        usage.trackCollections();
+        member.snapshots().onRemoval(removed -> removed.names().forEach(name -> usage.forget(name.toString())));
+        Predicate<String> exists = name -> name.startsWith("local.")
+                || member.snapshots().catalog().find(name).isPresent();
+        foundation.tasks().task("usage-expiry").every(Duration.ofMinutes(5), _ -> usage.forgetMissing(exists));
     }
 
     private void startTasks(ProcessSettings process) {

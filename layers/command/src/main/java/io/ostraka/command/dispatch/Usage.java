@@ -8,6 +8,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
@@ -54,11 +55,20 @@ public final class Usage {
         private final Map<Column, LongAdder> counts = new EnumMap<>(Column.class);
         private final Latencies latencies = new Latencies();
 
+        private long countAtLastCheck = -1;
+
         Row() {
             for (Column column : Column.values()) {
                 nanos.put(column, new LongAdder());
                 counts.put(column, new LongAdder());
             }
+        }
+
+        /** Whether no command was recorded since the previous call. */
+        boolean wasIdle() {
+            long before = countAtLastCheck;
+            countAtLastCheck = counts.get(Column.TOTAL).sum();
+            return before == countAtLastCheck;
         }
 
         void add(Column column, long took) {
@@ -70,7 +80,24 @@ public final class Usage {
     private final Map<String, Row> rows = new ConcurrentHashMap<>();
     private final Latencies all = new Latencies();
 
-    /** Records a command. Anything but a collection namespace counts only in the totals. */
+    private volatile boolean perCollection;
+
+    /** Starts to keep a row for each collection. A router keeps only the totals. */
+    public void trackCollections() {
+        perCollection = true;
+    }
+
+    /** Removes the row of a collection that was dropped or renamed. */
+    public void forget(String namespace) {
+        rows.remove(namespace);
+    }
+
+    /** Removes the rows of missing collections that no command has named since the previous call. */
+    public void forgetMissing(Predicate<String> exists) {
+        rows.entrySet().removeIf(row -> row.getValue().wasIdle() && !exists.test(row.getKey()));
+    }
+
+    /** Records a command. Anything but the namespace of a collection counts only in the totals. */
     void note(String namespace, Command<?> command, long tookNanos) {
         if (!AWAITING.contains(command.name())) {
             all.add(command, tookNanos);
@@ -82,7 +109,11 @@ public final class Usage {
         }
         Row row = rows.get(namespace);
         if (row == null) {
-            if (rows.size() >= NAMESPACES || namespace.length() > Namespace.MAX_BYTES) {
+            // A drop is recorded after it has removed the row.
+            if (!perCollection
+                    || command.name().equals("drop")
+                    || rows.size() >= NAMESPACES
+                    || namespace.length() > Namespace.MAX_BYTES) {
                 return;
             }
             row = rows.computeIfAbsent(namespace, _ -> new Row());

@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CatalogRemovals;
 import io.ostraka.node.legacy.ReferencedRecords;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -25,6 +26,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Consumer;
 import java.util.function.IntSupplier;
@@ -49,6 +51,7 @@ public final class StateMachine implements ReplicatedState {
     private final RecordPrefetcher prefetcher;
     private final Progress progress;
     private final WriteStatistics statistics = new WriteStatistics();
+    private final List<Consumer<CatalogRemovals>> removalListeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock writing = new ReentrantLock();
     private volatile CommitLog log;
     private volatile Applier.StoreState stored;
@@ -183,11 +186,23 @@ public final class StateMachine implements ReplicatedState {
     }
 
     private void publish(long sequence) {
-        boolean catalogChanged = !next.catalog().equals(state().catalog());
+        Catalog before = state().catalog();
+        boolean catalogChanged = !next.catalog().equals(before);
         mark.ifPresent(file -> file.advance(next));
         current = new Published(next, sequence);
         clock.applied(new BsonTimestamp(next.time()));
+        if (catalogChanged) {
+            CatalogRemovals removals = CatalogRemovals.between(before, next.catalog());
+            if (!removals.isEmpty()) {
+                removalListeners.forEach(listener -> listener.accept(removals));
+            }
+        }
         progress.publish(next.time(), catalogChanged, oplogBytes);
+    }
+
+    /** Reports each drop and rename once it is visible. The listener runs on the applying thread, and must not wait or throw. */
+    public void onRemoval(Consumer<CatalogRemovals> listener) {
+        removalListeners.add(listener);
     }
 
     /** Returns the latest state. For that of a snapshot, use {@link #stateOf}. */

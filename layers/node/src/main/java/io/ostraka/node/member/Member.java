@@ -195,8 +195,9 @@ public final class Member implements AutoCloseable {
                 settings.clock(),
                 (lsid, number) -> transactions().overtaken(lsid, number));
         transactions = new Transactions(units, sessions, settings.clock());
-        DocumentPreparer preparer =
-                new DocumentPreparer(settings.ids(), Validators.in(() -> context(() -> {})), units::clockReading);
+        Validators validators = Validators.in(() -> context(() -> {}));
+        snapshots.onRemoval(validators::forget);
+        DocumentPreparer preparer = new DocumentPreparer(settings.ids(), validators, units::clockReading);
         transactionWriters = new TransactionWriters(transactions, snapshots, checks, preparer, collections, sessions);
         inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
         editor = new Editor(units, snapshots, checks, preparer, inserter, transactionWriters);

@@ -1,9 +1,9 @@
 package io.ostraka.node.view;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Predicate;
 
 /** How often plans have read each collection without an index since the member was opened. Safe for many threads. */
 public final class CollectionScans {
@@ -32,7 +32,7 @@ public final class CollectionScans {
         return row == null ? 0 : row.others().sum() + row.tailable().sum();
     }
 
-    void removeIf(Predicate<Integer> ident) {
-        byIdent.keySet().removeIf(ident);
+    void forget(Set<Integer> idents) {
+        idents.forEach(byIdent::remove);
     }
 }

@@ -1,9 +1,9 @@
 package io.ostraka.node.view;
 
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
-import java.util.function.Predicate;
 
 /** How often plans have used each index since the member was opened. As many as there are indexes. Safe for many threads. */
 public final class IndexUses {
@@ -21,7 +21,7 @@ public final class IndexUses {
         return uses == null ? 0 : uses.sum();
     }
 
-    void removeIf(Predicate<Integer> ident) {
-        byIdent.keySet().removeIf(ident);
+    void forget(Set<Integer> idents) {
+        idents.forEach(byIdent::remove);
     }
 }

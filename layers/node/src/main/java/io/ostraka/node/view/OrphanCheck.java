@@ -10,6 +10,7 @@ import io.ostraka.query.index.IndexKeyRange;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.atomic.AtomicReferenceArray;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -46,6 +47,13 @@ final class OrphanCheck {
         }
         confirmed.set(slot, new Confirmed(collection.ident(), ownership, snapshot.time()));
         return true;
+    }
+
+    void forget(Set<Integer> idents) {
+        for (int ident : idents) {
+            confirmed.updateAndGet(
+                    ident % confirmed.length(), known -> known != null && known.ident() == ident ? null : known);
+        }
     }
 
     /** Returns empty if there is no index to consult. */

@@ -2,6 +2,7 @@ package io.ostraka.node.view;
 
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** The caches and statistics that a member's snapshots share. They are not stored. */
@@ -12,4 +13,12 @@ record QueryCaches(
         CollectionScans scans,
         PlanCache plans,
         FoundRecords found,
-        OrphanCheck orphans) {}
+        OrphanCheck orphans) {
+    /** Discards what is known of dropped collections and indexes. */
+    void forget(Set<Integer> idents) {
+        uses.forget(idents);
+        scans.forget(idents);
+        plans.forget(idents);
+        orphans.forget(idents);
+    }
+}

@@ -11,11 +11,11 @@ import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CatalogRemovals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.heat.KeySampler;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.storage.Engine;
-import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.RecordWatch;
 import io.ostraka.storage.StoreFiles;
 import io.ostraka.storage.StoreSnapshot;
@@ -24,7 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
-import java.util.function.Predicate;
+import java.util.function.Consumer;
 
 /** Opens snapshots on a member's store. Thread-safe. */
 public final class Snapshots {
@@ -46,6 +46,7 @@ public final class Snapshots {
                 new PlanCache(),
                 new FoundRecords(),
                 new OrphanCheck());
+        machine.onRemoval(removed -> learned.forget(removed.idents()));
     }
 
     /** Installs the search indexes, before the member serves requests. */
@@ -62,14 +63,9 @@ public final class Snapshots {
         return engine.files();
     }
 
-    /** Removes the usage counters of dropped collections and indexes. */
-    public void pruneCounters() {
-        Catalog catalog = catalog();
-
-        Predicate<Integer> dropped =
-                ident -> ident > 0 && IndexStore.serial(ident) <= catalog.highestIdent() && !catalog.uses(ident);
-        learned.uses().removeIf(dropped);
-        learned.scans().removeIf(dropped);
+    /** See {@link StateMachine#onRemoval}. */
+    public void onRemoval(Consumer<CatalogRemovals> listener) {
+        machine.onRemoval(listener);
     }
 
     /** Adds a virtual collection. */

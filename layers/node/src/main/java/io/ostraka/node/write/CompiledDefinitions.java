@@ -4,13 +4,14 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.ParsedSize;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Caches compiled validators or indexes by ident. It starts over when it is full, which discards those of dropped
- * collections. Thread-safe; reads take no lock.
+ * Caches compiled validators or indexes by ident. It starts over when it is full.
+ * Thread-safe; reads take no lock.
  */
 @NullMarked
 final class CompiledDefinitions<T> {
@@ -32,5 +33,9 @@ final class CompiledDefinitions<T> {
         bytes += ParsedSize.of(definition);
         byIdent.put(ident, compiled);
         return compiled;
+    }
+
+    void forget(Set<Integer> idents) {
+        idents.forEach(byIdent::remove);
     }
 }

@@ -25,4 +25,9 @@ public final class DivergentKeys {
     public boolean mayExist(CollectionEntry collection, ShardKey key) {
         return found.contains(collection.ident()) || !key.equals(scanned.get(collection.ident()));
     }
+
+    void forget(Set<Integer> idents) {
+        found.removeAll(idents);
+        idents.forEach(scanned::remove);
+    }
 }

@@ -96,4 +96,9 @@ public final class Indexer {
         Compiled fresh = new Compiled(definition, IndexKeys.of(definition, context));
         return compiled.put(index.ident(), definition.toDocument(), fresh).keys();
     }
+
+    /** Discards the compiled forms of dropped indexes. */
+    void forget(Set<Integer> idents) {
+        compiled.forget(idents);
+    }
 }

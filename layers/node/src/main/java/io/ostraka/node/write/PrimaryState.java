@@ -14,6 +14,7 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.replication.Leadership;
 import io.ostraka.storage.IndexStore;
 import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
@@ -130,6 +131,13 @@ public final class PrimaryState {
                         .computeIfAbsent(collection.ident(), this::highestStored)
                         .getAndAdd(count)
                 + 1;
+    }
+
+    /** Discards the state of collections whose drop has committed. Those that a transaction is creating must keep theirs. */
+    void forget(Set<Integer> idents) {
+        idents.forEach(lastRecord::remove);
+        divergentKeys.forget(idents);
+        unsortedSeries.forget(idents);
     }
 
     private AtomicLong highestStored(int ident) {

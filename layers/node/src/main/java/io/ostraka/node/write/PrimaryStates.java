@@ -4,6 +4,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.replication.Leadership;
 import io.ostraka.replication.ReplicaGroup;
+import java.util.Optional;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -12,7 +14,7 @@ import org.jspecify.annotations.Nullable;
 final class PrimaryStates {
     private final ReplicaGroup group;
     private final Snapshots snapshots;
-    private @Nullable PrimaryState latest;
+    private volatile @Nullable PrimaryState latest;
 
     PrimaryStates(ReplicaGroup group, Snapshots snapshots) {
         this.group = group;
@@ -23,9 +25,16 @@ final class PrimaryStates {
     synchronized PrimaryState current() {
         Leadership leadership =
                 group.leadership().orElseThrow(() -> ErrorCode.NOT_WRITABLE_PRIMARY.because("not primary"));
-        if (latest == null || !latest.leadership().equals(leadership)) {
-            latest = new PrimaryState(leadership, snapshots);
+        PrimaryState state = latest;
+        if (state == null || !state.leadership().equals(leadership)) {
+            state = new PrimaryState(leadership, snapshots);
+            latest = state;
         }
-        return latest;
+        return state;
+    }
+
+    /** Takes no lock, because the applying thread calls it. */
+    void forget(Set<Integer> idents) {
+        Optional.ofNullable(latest).ifPresent(state -> state.forget(idents));
     }
 }

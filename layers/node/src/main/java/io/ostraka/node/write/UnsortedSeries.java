@@ -44,4 +44,8 @@ public final class UnsortedSeries {
     public void awaitFirst(Operation operation) {
         var _ = operation.await(first);
     }
+
+    void forget(Set<Integer> dropped) {
+        idents.removeAll(dropped);
+    }
 }

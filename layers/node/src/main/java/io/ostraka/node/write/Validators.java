@@ -9,6 +9,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.CatalogRemovals;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
@@ -60,6 +61,11 @@ public final class Validators {
     /** @param contexts what a validator may know of the moment */
     public static Validators in(Supplier<RunContext> contexts) {
         return new Validators(true, () -> contexts.get().with(() -> CALLER.get().checkAlive()));
+    }
+
+    /** Discards the compiled validators of dropped collections. */
+    public void forget(CatalogRemovals removed) {
+        compiled.forget(removed.idents());
     }
 
     /**

@@ -33,6 +33,10 @@ public final class WriteUnits {
         primaries = new PrimaryStates(group, snapshots);
         proposer = new Proposer(group, clock, admission);
         fromMigrate = false;
+        snapshots.onRemoval(removed -> {
+            indexer.forget(removed.idents());
+            primaries.forget(removed.idents());
+        });
     }
 
     private WriteUnits(WriteUnits ordinary) {

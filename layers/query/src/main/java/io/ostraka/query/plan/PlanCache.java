@@ -142,6 +142,16 @@ public final class PlanCache {
         of(collection).forEach(entry -> remove(collection, entry.shape));
     }
 
+    /** Discards the plans and index filters of dropped collections. */
+    public synchronized void forget(Set<Integer> collections) {
+        entries.keySet().stream()
+                .filter(key -> collections.contains(key.collection))
+                .toList()
+                .forEach(this::remove);
+        filters.keySet().removeIf(key -> collections.contains(key.collection));
+        filterBytes.keySet().retainAll(filters.keySet());
+    }
+
     /** Forgets the plans of all queries that a client would call by this shape. */
     public synchronized void clear(int collection, QueryShape plain) {
         of(collection).stream()

@@ -26,8 +26,7 @@ final class Alignments {
     /** Whether each shard owns all of {@code foreign} that has one of its own first key values in {@code local}. */
     boolean isAligned(RoutingTable local, RoutingTable foreign) {
         if (results.size() > MAX_ENTRIES) {
-            results.clear();
-            lastAligned.clear();
+            clear();
         }
         return results.computeIfAbsent(new Versions(local.highest(), foreign.highest()), versions -> {
             boolean aligned = unchecked(local, foreign).allMatch(chunk -> {
@@ -39,6 +38,11 @@ final class Alignments {
             }
             return aligned;
         });
+    }
+
+    void clear() {
+        results.clear();
+        lastAligned.clear();
     }
 
     /** Returns the chunks of {@code local} that may have lost their alignment. */

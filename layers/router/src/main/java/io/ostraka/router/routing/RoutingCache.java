@@ -57,6 +57,9 @@ public final class RoutingCache {
 
         /** The config servers' time when the routing was read. */
         private volatile long loadedAt;
+
+        /** Whether a request has used it since the last {@link #forgetUnused}. */
+        private volatile boolean used;
     }
 
     /** The result of a refresh. It is {@code fetched} only if its caller insisted on a reply from the primary. */
@@ -114,7 +117,18 @@ public final class RoutingCache {
         if (entries.size() > MAX_ENTRIES) {
             entries.clear();
         }
-        return entries.computeIfAbsent(namespace, _ -> new Entry());
+        Entry entry = entries.computeIfAbsent(namespace, _ -> new Entry());
+        if (!entry.used) {
+            entry.used = true;
+        }
+        return entry;
+    }
+
+    /** Forgets the collections that were not used since the previous call. A router is not told of other routers' drops. */
+    public void forgetUnused() {
+        entries.values().removeIf(entry -> !entry.used);
+        entries.values().forEach(entry -> entry.used = false);
+        alignments.clear();
     }
 
     private Routing refresh(Entry entry, Namespace namespace, Optional<Routing> old, Operation operation) {

@@ -35,7 +35,7 @@ final class CatalogCleaner implements Task.Step {
     CatalogCleaner(ConfigServices services) {
         this.services = services;
         histories = new ChunkHistories(services.catalog());
-        nextScan = Deadline.in(services.clock(), 0);
+        nextScan = new Deadline(services.clock(), services.clock().nanos());
     }
 
     @Override

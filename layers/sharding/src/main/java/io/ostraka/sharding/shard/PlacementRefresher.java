@@ -10,6 +10,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.sharding.placement.LocalPlacements;
 import java.time.Duration;
 import java.util.Iterator;
@@ -38,6 +39,7 @@ public final class PlacementRefresher {
     private final RefreshCounters counters;
     private volatile long clusterChunkBytes;
     private final Map<Namespace, RoutingReply> known = new ConcurrentHashMap<>();
+    private final Set<Namespace> recentlyRefreshed = ConcurrentHashMap.newKeySet();
     private final Set<Namespace> changed = ConcurrentHashMap.newKeySet();
     private final SharedCall<Namespace, RoutingReply> requested = new SharedCall<>();
     private final List<ReentrantLock> locks =
@@ -68,6 +70,28 @@ public final class PlacementRefresher {
     public void forget(Namespace namespace) {
         known.remove(namespace);
         changed.add(namespace);
+    }
+
+    /** Removes the names that have no collection on this shard, and were not refreshed since the previous call. */
+    public void forgetAbsent(Catalog catalog) {
+        for (Namespace namespace : known.keySet()) {
+            ReentrantLock lock = lockOf(namespace);
+            if (lock.tryLock()) {
+                try {
+                    if (!recentlyRefreshed.contains(namespace)
+                            && catalog.find(namespace).isEmpty()) {
+                        forget(namespace);
+                    }
+                } finally {
+                    lock.unlock();
+                }
+            }
+        }
+        recentlyRefreshed.clear();
+    }
+
+    private ReentrantLock lockOf(Namespace namespace) {
+        return locks.get(Math.floorMod(namespace.hashCode(), LOCK_STRIPES));
     }
 
     /** Moves to {@code target} the collections that were refreshed or forgotten since the last call. */
@@ -107,7 +131,7 @@ public final class PlacementRefresher {
     }
 
     private RoutingReply refresh(Namespace namespace, Optional<Runnable> endsDdl, Operation operation) {
-        ReentrantLock lock = locks.get(Math.floorMod(namespace.hashCode(), LOCK_STRIPES));
+        ReentrantLock lock = lockOf(namespace);
         acquire(lock, namespace, operation);
         try {
             RoutingReply routing = fetch(namespace, operation);
@@ -116,6 +140,7 @@ public final class PlacementRefresher {
             Runnable cache = () -> known.put(namespace, routing);
             placements.refresh(namespace, routing, endsDdl, cache, operation);
             cache.run();
+            recentlyRefreshed.add(namespace);
             changed.add(namespace);
             return routing;
         } finally {

@@ -5,6 +5,7 @@ import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonValue;
 
 /** What {@code serverStatus} shows of connections and traffic. Safe for many threads. */
 public final class NetworkCounters {
@@ -61,10 +62,15 @@ public final class NetworkCounters {
     public BsonDocument connections() {
         return new BsonDocument("current", new BsonInt32((int) current.get()))
                 .append("available", new BsonInt32((int) Math.max(0, maxConnections - current.get())))
-                .append("totalCreated", new BsonInt32((int) created.get()))
-                .append("rejected", new BsonInt32(rejected.intValue()))
+                .append("totalCreated", counter(created.get()))
+                .append("rejected", counter(rejected.sum()))
                 .append("active", new BsonInt32((int) active.get()))
                 .append("threaded", new BsonInt32((int) current.get()));
+    }
+
+    /** Returns a 32-bit integer, as MongoDB does, for as long as the count fits. */
+    static BsonValue counter(long count) {
+        return count <= Integer.MAX_VALUE ? new BsonInt32((int) count) : new BsonInt64(count);
     }
 
     /** The section {@code network}. */
