@@ -6,6 +6,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.NavigableMap;
 import java.util.concurrent.ConcurrentSkipListMap;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,9 +33,20 @@ final class EmptyRanges {
      * No key from {@code start} up to, but excluding, {@code end} has been put after the sequence number {@code since}.
      *
      * @param confirmed whether the range was empty then
+     * @param used whether it was added or has served a read since the last {@link #forgetUnused}
      */
     @SuppressWarnings("ArrayRecordComponent")
-    private record Range(byte[] start, byte[] end, long since, boolean confirmed, int splits) {
+    private record Range(byte[] start, byte[] end, long since, boolean confirmed, int splits, AtomicBoolean used) {
+        Range(byte[] start, byte[] end, long since, boolean confirmed, int splits) {
+            this(start, end, since, confirmed, splits, new AtomicBoolean(true));
+        }
+
+        void markUsed() {
+            if (!used.get()) {
+                used.set(true);
+            }
+        }
+
         boolean serves(long snapshot) {
             return confirmed && since <= snapshot;
         }
@@ -50,6 +62,7 @@ final class EmptyRanges {
     byte[] skipFrom(byte[] key, long snapshot) {
         byte[] reached = key;
         for (Range range = containing(reached); range != null && range.serves(snapshot); range = containing(reached)) {
+            range.markUsed();
             reached = range.end();
         }
         return reached;
@@ -59,6 +72,7 @@ final class EmptyRanges {
     byte[] skipBelow(byte[] end, long snapshot) {
         byte[] reached = end;
         for (Range range = reaching(reached); range != null && range.serves(snapshot); range = reaching(reached)) {
+            range.markUsed();
             reached = range.start();
         }
         return reached;
@@ -135,6 +149,13 @@ final class EmptyRanges {
                     .limit(ranges.size() - MAX_RANGES / 2L)
                     .forEach(range -> ranges.remove(range.start()));
         }
+    }
+
+    /** Forgets the ranges that no read has used since the previous call, and merges the others. */
+    synchronized void forgetUnused() {
+        ranges.values().removeIf(range -> !range.used().get());
+        mergeAged(List.copyOf(ranges.values()), newest);
+        ranges.values().forEach(range -> range.used().set(false));
     }
 
     private List<Range> overlapping(byte[] start, byte[] end) {

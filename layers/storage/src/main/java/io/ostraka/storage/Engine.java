@@ -47,7 +47,7 @@ public final class Engine implements AutoCloseable {
     private final Set<StoreSnapshot> views = ConcurrentHashMap.newKeySet();
     // Readers of this lock use the database; its writers close or replace it.
     private final ReentrantReadWriteLock use = new ReentrantReadWriteLock();
-    private final Set<RecordWatch> watches = new CopyOnWriteArraySet<>();
+    private final Set<WriteListener> watches = new CopyOnWriteArraySet<>();
     private final IteratorPool idle;
     private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
@@ -105,7 +105,7 @@ public final class Engine implements AutoCloseable {
         try {
             check();
             views.forEach(StoreSnapshot::close);
-            watches.forEach(RecordWatch::storeReplaced);
+            watches.forEach(WriteListener::storeReplaced);
             idle.closeAll();
             closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
             opened.close();
@@ -168,8 +168,12 @@ public final class Engine implements AutoCloseable {
 
     public RecordWatch watchRecords(int ident) {
         RecordWatch watch = new RecordWatch(ident, watches);
-        watches.add(watch);
+        addListener(watch);
         return watch;
+    }
+
+    void addListener(WriteListener listener) {
+        watches.add(listener);
     }
 
     /** The database as it is now. The caller closes it. */
@@ -350,6 +354,11 @@ public final class Engine implements AutoCloseable {
     /** Releases the iterators that were not used since the previous call, and returns their number. */
     public int releaseIdleIterators() {
         return views.stream().mapToInt(StoreSnapshot::releaseIdleIterators).sum();
+    }
+
+    /** Forgets the runs of tombstones that no read has crossed since the previous call. */
+    public void forgetUnusedEmptyRanges() {
+        opened.emptyRanges().values().forEach(EmptyRanges::forgetUnused);
     }
 
     CompactionGuard compactionGuard() {

@@ -10,14 +10,14 @@ import org.jspecify.annotations.NullMarked;
  * creation may lack. Thread-safe.
  */
 @NullMarked
-public final class RecordWatch implements AutoCloseable {
+public final class RecordWatch implements WriteListener, AutoCloseable {
 
     private final int ident;
-    private final Set<RecordWatch> registry;
+    private final Set<WriteListener> registry;
     private final RecordSet changed = new RecordSet();
     private boolean allChanged;
 
-    RecordWatch(int ident, Set<RecordWatch> registry) {
+    RecordWatch(int ident, Set<WriteListener> registry) {
         this.ident = ident;
         this.registry = registry;
     }
@@ -26,8 +26,8 @@ public final class RecordWatch implements AutoCloseable {
         return allChanged || changed.contains(number);
     }
 
-    /** Called after the batch is visible. */
-    synchronized void wrote(Batch batch) {
+    @Override
+    public synchronized void wrote(Batch batch) {
         for (RecordTable table : batch.tables()) {
             if (table.ident() == ident) {
                 LongStream.rangeClosed(table.numbers().first(), table.numbers().last())
@@ -45,7 +45,8 @@ public final class RecordWatch implements AutoCloseable {
         }
     }
 
-    synchronized void storeReplaced() {
+    @Override
+    public synchronized void storeReplaced() {
         allChanged = true;
     }
 

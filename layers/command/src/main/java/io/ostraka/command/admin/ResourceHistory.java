@@ -66,14 +66,15 @@ public final class ResourceHistory {
 
     synchronized void add(Sample sample) {
         recent.add(sample);
-        if (recent.size() > MAX_RECENT) {
+        while (recent.size() > MAX_RECENT || sample.millis - recent.getFirst().millis > MAX_RECENT * 1_000L) {
             Sample oldest = recent.remove();
             if (older.isEmpty() || oldest.millis - older.getLast().millis >= OLDER_STEP_MILLIS) {
                 older.add(oldest);
             }
-            if (older.size() > MAX_OLDER) {
-                older.remove();
-            }
+        }
+        while (!older.isEmpty()
+                && sample.millis - older.getFirst().millis > MAX_OLDER * OLDER_STEP_MILLIS + MAX_RECENT * 1_000L) {
+            older.remove();
         }
     }
 

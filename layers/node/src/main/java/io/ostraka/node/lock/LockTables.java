@@ -113,6 +113,12 @@ public final class LockTables {
         return namespaces.size();
     }
 
+    /** Discards the locks that are neither held nor awaited, such as those of dropped collections. */
+    public void retireIdle() {
+        namespaces.values().removeIf(SharedLock::retire);
+        ownerships.values().removeIf(SharedLock::retire);
+    }
+
     /** Names come and go with collections; the locks of those that nobody uses go when there are too many. */
     private static SharedLock named(Map<String, SharedLock> locks, String name) {
         SharedLock known = locks.get(name);

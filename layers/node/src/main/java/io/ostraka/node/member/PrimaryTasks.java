@@ -67,6 +67,8 @@ final class PrimaryTasks {
                         .run());
         term.task("session-expiry")
                 .every(SessionExpiry.INTERVAL, new SessionExpiry(units, snapshots, member.sessions(), clock)::run);
+        term.task("lock-expiry")
+                .every(Duration.ofHours(1), _ -> units.primary().locks().retireIdle());
         return new MembershipTasks(member.set())
                 .startAsPrimary(term, units.admission().flow());
     }

@@ -68,11 +68,13 @@ public final class Transaction {
     /** What a session remembers of its latest transaction. It outlives the transaction's data. */
     static final class Status {
         final long number;
+        final long startedNanos;
         volatile State state = State.IN_PROGRESS;
         volatile boolean abortedByClient;
 
-        Status(long number) {
+        Status(long number, long startedNanos) {
             this.number = number;
+            this.startedNanos = startedNanos;
         }
     }
 
@@ -114,7 +116,7 @@ public final class Transaction {
     Transaction(WriteUnit unit, ReadPoint start, long startedNanos, Operation operation) {
         this.unit = unit;
         id = TransactionId.of(operation);
-        status = new Status(id.number());
+        status = new Status(id.number(), startedNanos);
         routing = ParticipantOptions.of(operation);
         base = start.snapshot();
         snapshot = base.under(overlay, base.catalog());

@@ -52,6 +52,9 @@ public final class Transactions {
     /** The transfer time while the router sends heartbeats: 100 s per MB. It has a limit because expiry ends deadlocks. */
     private static final long SLOW_TRANSFER_NANOS_PER_BYTE = 100_000;
 
+    /** Longer than a session lives. The outcome of a transaction that wrote is also in its session record. */
+    private static final long OUTCOME_RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
+
     private record Running(Operation operation, Transaction transaction) {}
 
     private final WriteUnits units;
@@ -346,6 +349,7 @@ public final class Transactions {
 
     /** Aborts the transactions that have exceeded their lifetime. */
     public void expire(long nowNanos) {
+        forgetOldOutcomes(nowNanos);
         for (Transaction transaction : open.values()) {
             if (transaction.isCoordinating()) {
                 continue;
@@ -363,6 +367,14 @@ public final class Transactions {
                                 "The transaction exceeded the limit of %d seconds (transactionLifetimeLimitSeconds)",
                                 TimeUnit.NANOSECONDS.toSeconds(lifetimeNanos)));
             }
+        }
+    }
+
+    private synchronized void forgetOldOutcomes(long nowNanos) {
+        while (!latest.isEmpty()
+                && nowNanos - latest.firstEntry().getValue().startedNanos > OUTCOME_RETENTION_NANOS
+                && !open.containsKey(latest.firstEntry().getKey())) {
+            latest.pollFirstEntry();
         }
     }
 

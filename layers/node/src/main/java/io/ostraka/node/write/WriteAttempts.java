@@ -18,6 +18,8 @@ public final class WriteAttempts {
     /** An entry takes about 200 bytes. */
     private static final int MAX_SESSIONS = 20_000;
 
+    private static final int RETENTION_SECONDS = 3_600;
+
     private final LinkedHashMap<RawDocument, BsonTimestamp> latest = new LinkedHashMap<>();
     /** Attempts up to this time may have been superseded under an earlier primary, or by an evicted entry. */
     private BsonTimestamp floor;
@@ -32,7 +34,8 @@ public final class WriteAttempts {
             throw superseded();
         }
         latest.putLast(lsid, attempt);
-        if (latest.size() > MAX_SESSIONS) {
+        while (latest.size() > MAX_SESSIONS
+                || attempt.getTime() - latest.firstEntry().getValue().getTime() > RETENTION_SECONDS) {
             floor = Collections.max(List.of(floor, latest.pollFirstEntry().getValue()));
         }
     }

@@ -49,6 +49,7 @@ public final class BroadcastShapes {
     }
 
     private synchronized Totals create(Shape shape, String cause, long now) {
+        forgetOld(now);
         if (shapes.size() >= MAX_SHAPES) {
             shapes.remove(Collections.min(
                             shapes.entrySet(),
@@ -58,6 +59,10 @@ public final class BroadcastShapes {
         }
         return shapes.computeIfAbsent(
                 shape, _ -> new Totals(truncate(cause), new LongAdder(), new LongAdder(), new AtomicLong(now)));
+    }
+
+    private void forgetOld(long nowNanos) {
+        shapes.values().removeIf(totals -> nowNanos - totals.lastNanos().get() > RETAINED_NANOS);
     }
 
     private static String mask(BsonValue value) {
@@ -86,7 +91,7 @@ public final class BroadcastShapes {
 
     /** Returns the shapes that ran in the last ten minutes, and forgets the others. */
     public synchronized List<BsonDocument> recent(long nowNanos) {
-        shapes.values().removeIf(totals -> nowNanos - totals.lastNanos().get() > RETAINED_NANOS);
+        forgetOld(nowNanos);
         List<BsonDocument> recent = new ArrayList<>();
         shapes.forEach((shape, totals) ->
                 recent.add(new Document("ns", shape.namespace().toString())

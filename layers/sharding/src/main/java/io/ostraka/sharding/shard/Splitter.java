@@ -170,6 +170,8 @@ public final class Splitter {
     /** Limits the keys and counters in {@link #written}. */
     private static final long MAX_WRITTEN_BYTES = 16 << 20;
 
+    private static final Duration SWEEP_INTERVAL = Duration.ofHours(1);
+
     private static final int COUNTER_BYTES = 192;
 
     /** A rising key is recognized by this many leading bytes. */
@@ -198,6 +200,7 @@ public final class Splitter {
     private final Map<Namespace, Compared> compared = new HashMap<>();
 
     private Catalog seenCatalog = Catalog.EMPTY;
+    private long sweptNanos;
 
     private final Task task;
     private final Set<ChunkId> queue = new LinkedHashSet<>();
@@ -220,6 +223,7 @@ public final class Splitter {
         this.identity = identity;
         this.clock = clock;
         this.limits = limits;
+        sweptNanos = clock.nanos();
     }
 
     public void start() {
@@ -286,6 +290,7 @@ public final class Splitter {
     }
 
     private Trigger step() {
+        sweepWritten();
         lookAgain(again);
         lookAgain(late);
         Optional<ChunkId> next = first();
@@ -296,6 +301,17 @@ public final class Splitter {
             throw e;
         }
         return isEmpty() ? Trigger.after(Duration.ofMillis(limits.lookMillis)) : Trigger.NOW;
+    }
+
+    /** Discards the counters of chunks that were dropped or moved before their first check. */
+    private void sweepWritten() {
+        if (clock.nanos() - sweptNanos > SWEEP_INTERVAL.toNanos()) {
+            sweptNanos = clock.nanos();
+            identity.get()
+                    .ifPresent(own -> written.keySet().stream()
+                            .filter(id -> !isOwned(id, own.shard()))
+                            .forEach(this::takeWritten));
+        }
     }
 
     private void lookAgain(Map<ChunkId, Long> times) {

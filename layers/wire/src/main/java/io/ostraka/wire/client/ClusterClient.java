@@ -30,7 +30,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
@@ -82,7 +81,7 @@ public final class ClusterClient implements AutoCloseable {
     private final WaitTimes waits;
     private final Parts parts;
     private final ReaderThreads readers;
-    private final Map<String, Peer> peers;
+    private final Peers peers;
     private final AtomicBoolean closed;
     private final AtomicBoolean forbidsScripts;
     private final String replicaSet;
@@ -92,7 +91,7 @@ public final class ClusterClient implements AutoCloseable {
         this.parts = parts;
         this.readers = new ReaderThreads(parts.limits().platformReaders());
         waits = new WaitTimes();
-        peers = new ConcurrentHashMap<>();
+        peers = new Peers(address -> new Peer(address, parts, readers, waits), parts.clock());
         closed = new AtomicBoolean();
         forbidsScripts = new AtomicBoolean();
         replicaSet = "";
@@ -425,7 +424,7 @@ public final class ClusterClient implements AutoCloseable {
         if (closed.get()) {
             throw SHUTDOWN_IN_PROGRESS.because("this process is shutting down");
         }
-        return peers.computeIfAbsent(address, there -> new Peer(there, parts, readers, waits));
+        return peers.get(address);
     }
 
     /** Connections by address. */
@@ -437,12 +436,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Closes the connections to some addresses; requests that wait end with 6 HostUnreachable. New ones are made when needed. */
     public void drop(Collection<String> addresses) {
-        for (String address : addresses) {
-            Peer peer = peers.remove(address);
-            if (peer != null) {
-                peer.close();
-            }
-        }
+        addresses.forEach(peers::close);
     }
 
     /** How long requests have waited for one. */
@@ -454,6 +448,6 @@ public final class ClusterClient implements AutoCloseable {
     @Override
     public void close() {
         closed.set(true);
-        peers.values().forEach(Peer::close);
+        peers.forEach((_, peer) -> peer.close());
     }
 }

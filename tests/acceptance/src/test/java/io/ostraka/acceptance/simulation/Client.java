@@ -71,6 +71,11 @@ final class Client {
         return untilKnown(database, command.append("lsid", session).append("txnNumber", new BsonInt64(++number)));
     }
 
+    /** Adds this client's session to a command. */
+    BsonDocument inSession(BsonDocument command) {
+        return command.append("lsid", session);
+    }
+
     /** Runs a command on the admin database until its outcome is known. */
     void admin(String json) {
         var _ = untilKnown("admin", BsonDocument.parse(json));

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.simulation;
 import io.ostraka.core.time.Clock;
 import java.lang.reflect.InvocationTargetException;
 import java.lang.reflect.Method;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -222,6 +223,11 @@ final class Scheduler implements Executor, Clock {
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
         }
+    }
+
+    /** Moves the clock forward at once. Each overdue timer then fires once. */
+    void jump(Duration time) {
+        nanos.addAndGet(time.toNanos());
     }
 
     /** How often a thread was given its turn. */

@@ -59,6 +59,7 @@ final class World implements AutoCloseable {
     private final Path folder;
     private final StorageResources resources;
     private final Balancer.Limits balancer;
+    private final OplogTruncator.Limits oplog;
     private final Story story;
     private final LossyNetwork network;
     private final Failures failures;
@@ -105,6 +106,31 @@ final class World implements AutoCloseable {
             int shards,
             MemberProcess.Kind firstShardKind,
             Balancer.Limits balancer) {
+        this(
+                scheduler,
+                random,
+                network,
+                folder,
+                resources,
+                mutant,
+                shards,
+                firstShardKind,
+                balancer,
+                OplogTruncator.Limits.DEFAULT);
+    }
+
+    World(
+            Scheduler scheduler,
+            Random random,
+            LossyNetwork network,
+            Path folder,
+            StorageResources resources,
+            Mutant mutant,
+            int shards,
+            MemberProcess.Kind firstShardKind,
+            Balancer.Limits balancer,
+            OplogTruncator.Limits oplog) {
+        this.oplog = oplog;
         this.balancer = balancer;
         this.firstShardKind = firstShardKind;
         this.scheduler = scheduler;
@@ -176,7 +202,7 @@ final class World implements AutoCloseable {
                         name,
                         false,
                         resources,
-                        OplogTruncator.Limits.DEFAULT,
+                        oplog,
                         0,
                         balancer,
                         (_, state, noOp, _) -> {
@@ -254,6 +280,12 @@ final class World implements AutoCloseable {
     /** Delays the commit of each large write on a shard. */
     void slowLargeWrites(int shard, Duration delay) {
         groups.get(1 + shard).slowLargeWrites(delay);
+    }
+
+    /** Replaces a router by a new process at another address. */
+    void replaceRouter(int index) {
+        routers.get(index).close();
+        routers.set(index, RouterProcess.start(settings(), members.getFirst().connectionString()));
     }
 
     void stepDown(int shard, Duration election) {

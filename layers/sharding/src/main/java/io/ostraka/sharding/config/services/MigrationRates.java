@@ -4,6 +4,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayDeque;
 import java.util.Deque;
+import java.util.concurrent.TimeUnit;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -14,6 +15,7 @@ import org.jspecify.annotations.NullMarked;
 public final class MigrationRates {
     private static final int MAX_REMEMBERED = 4_096;
     private static final int MAX_AVERAGED = 64;
+    private static final long MAX_AGE_NANOS = TimeUnit.HOURS.toNanos(6);
 
     /** A longer break, such as a stopped balancer, ends a measurement. */
     private static final long MAX_BREAK_NANOS = 30_000_000_000L;
@@ -25,7 +27,8 @@ public final class MigrationRates {
 
     synchronized void add(Migration migration) {
         newestFirst.addFirst(migration);
-        if (newestFirst.size() > MAX_REMEMBERED) {
+        while (newestFirst.size() > MAX_REMEMBERED
+                || migration.startNanos() - newestFirst.getLast().endNanos() > MAX_AGE_NANOS) {
             newestFirst.removeLast();
         }
     }
