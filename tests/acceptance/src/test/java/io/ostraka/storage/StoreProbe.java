@@ -30,16 +30,8 @@ public final class StoreProbe {
     /** Returns how many tombstones and old versions the store's closed iterators have stepped over. */
     public static long skippedKeys(Engine engine) {
         engine.idle().closeAll();
-        return ticker(engine, TickerType.NUMBER_ITER_SKIP);
-    }
-
-    public static long seeks(Engine engine) {
-        return ticker(engine, TickerType.NUMBER_DB_SEEK);
-    }
-
-    private static long ticker(Engine engine, TickerType type) {
         return engine.withStore(
-                "read a counter", store -> store.statistics().handle().getTickerCount(type));
+                "read a counter", store -> store.statistics().handle().getTickerCount(TickerType.NUMBER_ITER_SKIP));
     }
 
     /** Reports each later range deletion as its column family and its two bounds in hexadecimal. */

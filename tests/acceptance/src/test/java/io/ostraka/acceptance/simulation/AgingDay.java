@@ -4,7 +4,11 @@ import static io.ostraka.acceptance.simulation.CopyWorld.json;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import java.time.Duration;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.SequencedMap;
+import java.util.function.Consumer;
+import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -64,31 +68,52 @@ final class AgingDay {
         }
     }
 
-    void run(boolean withConfigElection) {
-        abandonCursors();
-        logEvents();
-        runJobs();
-        transfer();
-        write("d", "{update: 'profiles', updates: [{q: {n: {$exists: false}}, u: {$currentDate: {seen: true}}}]}");
-        // Each router connects to the other.
+    /** Runs the day, and reports the end of each of its steps by name. */
+    void run(boolean withConfigElection, Consumer<String> finished) {
+        SequencedMap<String, Runnable> steps = new LinkedHashMap<>();
+        steps.put("cursors", this::abandonCursors);
+        steps.put("events", this::logEvents);
+        steps.put("jobs", this::runJobs);
+        steps.put("transactions", this::transfer);
+        steps.put("administration", this::administer);
+        steps.put(
+                "tenants",
+                () -> IntStream.range(0, TENANTS).forEach(tenant -> createAndDrop(json("tenant%05d_%d", day, tenant))));
+        steps.put("migrations", this::moveData);
+        steps.put("search", this::editArticles);
+        steps.put("failovers", () -> failOver(withConfigElection));
+        steps.put("night", this::skipNight);
+        steps.forEach((name, step) -> {
+            step.run();
+            finished.accept(name);
+        });
+    }
+
+    /** These commands make each router connect to the other. */
+    private void administer() {
         for (Client router : List.of(client, other)) {
             router.admin("{setUserWriteBlockMode: 1, global: false}");
             router.admin("{clusterOverview: 1}");
         }
-        for (int tenant = 0; tenant < TENANTS; tenant++) {
-            createAndDrop(json("tenant%05d_%d", day, tenant));
-        }
+    }
+
+    private void moveData() {
         client.admin(json(
                 "{moveRange: 'd.accounts', min: {_id: 2}, max: {_id: {$maxKey: 1}}, toShard: 'shard%d'}", day % 2 * 2));
         client.admin(
                 json("{reshardCollection: 'd.profiles', key: {%s: 1}, numInitialChunks: 3}", day % 2 == 0 ? "a" : "b"));
-        editArticles();
+    }
+
+    private void failOver(boolean withConfigElection) {
         world.stepDown(SHARDS - 1, Duration.ofSeconds(1));
         if (withConfigElection) {
             world.stepDownConfigServer(Duration.ofSeconds(1));
         }
         world.replaceRouter(1);
         pause(Duration.ofSeconds(20));
+    }
+
+    private void skipNight() {
         // Caches evict what was unused between two of their sweeps, so the jump has two parts.
         world.clock().jump(Duration.ofHours(12));
         pause(Duration.ofSeconds(5));
@@ -145,6 +170,8 @@ final class AgingDay {
             assertThat(client.begin(other).run(transaction -> transaction.statement(transfer)))
                     .isTrue();
         }
+        // A retryable write without the shard key.
+        write("d", "{update: 'profiles', updates: [{q: {n: {$exists: false}}, u: {$currentDate: {seen: true}}}]}");
     }
 
     /** The router that stays is not the one that drops the database. */

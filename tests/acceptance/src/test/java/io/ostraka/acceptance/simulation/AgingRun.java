@@ -46,7 +46,7 @@ public final class AgingRun {
     private final Path directory;
     private final PrintStream out;
     private final long[] skippedBefore = new long[AgingDay.SHARDS + 1];
-    private final long[] seeksBefore = new long[AgingDay.SHARDS + 1];
+
     private int day;
 
     private AgingRun(World world, Path directory, PrintStream out) {
@@ -99,7 +99,7 @@ public final class AgingRun {
         while (done < 1) {
             day++;
             // Elections show what outlives a term, and their absence what accumulates within one.
-            new AgingDay(world, day).run(done < 0.4);
+            new AgingDay(world, day).run(done < 0.4, this::measureSkips);
             for (int i = 0; i <= AgingDay.SHARDS; i++) {
                 measure(i);
             }
@@ -108,12 +108,21 @@ public final class AgingRun {
         }
     }
 
+    private void measureSkips(String step) {
+        for (int i = 0; i <= AgingDay.SHARDS; i++) {
+            Member member = world.member(i).member();
+            long skipped = StoreProbe.skippedKeys(member.engine());
+
+            print("keys skipped during " + step + " on " + member.settings().setName(), skipped - skippedBefore[i]);
+            skippedBefore[i] = skipped;
+        }
+    }
+
     private void measure(int index) {
         Member member = world.member(index).member();
         String name = member.settings().setName();
         Engine engine = member.engine();
-        long skipped = StoreProbe.skippedKeys(engine) - skippedBefore[index];
-        print("keys skipped per 100 seeks on " + name, 100 * skipped / (StoreProbe.seeks(engine) - seeksBefore[index]));
+
         print("open snapshots on " + name, engine.openViews());
         try (Stream<Path> files = Files.walk(directory.resolve(name))) {
             files.collect(Collectors.groupingBy(
@@ -137,7 +146,6 @@ public final class AgingRun {
             bytes.forEach((owner, size) -> print("bytes of " + owner + " on " + name, size));
         }
         skippedBefore[index] = StoreProbe.skippedKeys(engine);
-        seeksBefore[index] = StoreProbe.seeks(engine);
     }
 
     /** Names the collection that a key belongs to, or else its column family and, for metadata, its kind. */

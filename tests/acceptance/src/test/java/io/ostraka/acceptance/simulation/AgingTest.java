@@ -48,8 +48,9 @@ class AgingTest {
             // Flushes add files until a compaction merges them.
             Map.entry("files .*sst", 64L),
             Map.entry(".* of .*org.rocksdb.*", 4_096L),
-            // A move crosses this many tombstones before it looks for a known empty range.
-            Map.entry("keys skipped per 100 seeks on .*", 100L * 128));
+            // A move crosses up to 128 keys before it looks for a known empty range, and a step has up to 2,000 such
+            // moves.
+            Map.entry("keys skipped during .*", 128L * 2_000));
 
     @Test
     void nothingGrowsWithUptime(@TempDir Path directory) throws IOException {

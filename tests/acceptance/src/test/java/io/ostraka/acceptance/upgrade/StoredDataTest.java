@@ -250,6 +250,36 @@ class StoredDataTest {
         assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=8");
     }
 
+    /**
+     * Release 0.6.0 sharded a collection by a field of a DBRef and gave it a search index. It moved the top chunk between two shards
+     * after each of the IDs 0 to 9, and was restarted. It then inserted 10 to 19, deleted 6 and was killed.
+     */
+    @Test
+    void killedMembersOfFormat9OpenWhole() throws IOException {
+        unzip("release-0.6.0.zip");
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(2).withFolder(directory));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            MongoCollection<Document> notes = client.getDatabase("old").getCollection("notes");
+            List<Integer> ids =
+                    IntStream.range(0, 20).filter(id -> id != 6).boxed().toList();
+            Admin admin = new Admin(client);
+            admin.run(
+                    "{moveRange: 'old.notes', min: {'owner.$id': 15}, max: {'owner.$id': MaxKey}, toShard: 'shard1'}");
+
+            assertThat(notes.find().map(found -> found.getInteger("_id"))).containsExactlyInAnyOrderElementsOf(ids);
+            Awaiting.await(() -> notes.listSearchIndexes().first().getBoolean("queryable"));
+            assertThat(notes.aggregate(List.of(Document.parse("{$search: {text: {path: 'text', query: 'harbour'}}}")))
+                            .map(found -> found.getInteger("_id")))
+                    .containsExactlyInAnyOrderElementsOf(ids);
+            assertThat(admin.chunks("old.notes").getLast().getList("history", Document.class))
+                    .hasSize(1);
+            assertThat(client.getDatabase("old").runCommand(new Document("validate", "notes")))
+                    .containsEntry("valid", true);
+        }
+        assertThat(directory.resolve("shard0/ostraka.stamp")).content().contains("format=9");
+    }
+
     @Test
     void locationsAndIndexesThatAnEarlierPrimaryCouldNotHandleNeedAnUpgrade() throws IOException {
         unzip("format6-members1.zip");
