@@ -4,9 +4,11 @@ import static io.ostraka.acceptance.combination.Action.ALWAYS;
 import static io.ostraka.acceptance.combination.Action.SHARDED;
 import static io.ostraka.acceptance.combination.Json.json;
 
+import io.ostraka.acceptance.simulation.Deployment;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -33,6 +35,7 @@ final class ChunkActions {
                     ChunkActions::toggleMigrations),
             new Action("allow migrations", 4, "", SHARDED.and(BLOCKED), ChunkActions::toggleMigrations),
             new Action("defragment", 1, "configureCollectionBalancing", SHARDED, ChunkActions::defragment),
+            new Action("merge automatically", 2, "", SHARDED, ChunkActions::mergeAutomatically),
             new Action(
                     "balance a zone",
                     2,
@@ -121,6 +124,24 @@ final class ChunkActions {
                 .attempt(
                         "admin", json("{configureCollectionBalancing: '%s', defragmentCollection: true}", turn.slot()));
         balance(turn);
+    }
+
+    /** Lets the balancer merge small chunks and, under a TTL index, the empty ones that precede the data. */
+    private static void mergeAutomatically(Turn turn) {
+        Cluster cluster = turn.cluster();
+        if (!turn.collection().isTimeSeries()) {
+            ShapeActions.createIndex(turn, IndexKind.TTL);
+        }
+        String interval = "{setParameter: 1, autoMergerIntervalSecs: %d}";
+        String config = cluster.primary(Deployment.CONFIG);
+        cluster.query(config, "admin", json(interval, 0));
+        LongSupplier rounds =
+                () -> Documents.integer(cluster.query("admin", json("{balancerStatus: 1}")), "numBalancerRounds");
+        turn.underLoad(() -> withBalancer(cluster, () -> {
+            long first = rounds.getAsLong();
+            cluster.await("three balancer rounds", () -> Math.abs(rounds.getAsLong() - first) >= 3);
+        }));
+        cluster.query(config, "admin", json(interval, 3_600));
     }
 
     /** Lets the balancer move a chunk into a zone, and removes the zone again. */
