@@ -21,7 +21,10 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class EmptyRanges {
     static final int MAX_RANGES = 2_048;
-    private static final int MAX_KEY_BYTES = 512;
+    /** A range counts as at least this many bytes, which also limits the number of ranges. */
+    private static final int RANGE_BYTES = 1_024;
+
+    private static final long MAX_BYTES = (long) MAX_RANGES * RANGE_BYTES;
 
     /** A range that is being refilled is forgotten after this many splits. */
     private static final int MAX_SPLITS = 8;
@@ -47,6 +50,10 @@ final class EmptyRanges {
             }
         }
 
+        long bytes() {
+            return Math.max(RANGE_BYTES, (long) start.length + end.length);
+        }
+
         boolean serves(long snapshot) {
             return confirmed && since <= snapshot;
         }
@@ -57,6 +64,9 @@ final class EmptyRanges {
 
     /** The first sequence number of the latest batch for this column family. */
     private long newest;
+
+    /** An upper bound of the ranges' size: removals are subtracted only by {@link #evictIfFull}. */
+    private long bytes;
 
     /** Returns the first key from {@code key} on that the snapshot may have. */
     byte[] skipFrom(byte[] key, long snapshot) {
@@ -117,11 +127,10 @@ final class EmptyRanges {
     }
 
     private void add(Range range) {
-        if (precedes(range.start(), range.end())
-                && range.start().length <= MAX_KEY_BYTES
-                && range.end().length <= MAX_KEY_BYTES
-                && range.splits() <= MAX_SPLITS) {
+        if (precedes(range.start(), range.end()) && range.splits() <= MAX_SPLITS) {
+
             ranges.put(range.start(), range);
+            bytes += range.bytes();
         }
     }
 
@@ -141,13 +150,20 @@ final class EmptyRanges {
         }
     }
 
-    /** Forgets the older half. A range that is still needed costs two more scans. */
+    /** Keeps the newest ranges that fit into half of the limit. A range that is still needed costs two more scans. */
     private void evictIfFull() {
-        if (ranges.size() > MAX_RANGES) {
-            ranges.values().stream()
-                    .sorted(Comparator.comparingLong(Range::since))
-                    .limit(ranges.size() - MAX_RANGES / 2L)
-                    .forEach(range -> ranges.remove(range.start()));
+        if (bytes <= MAX_BYTES) {
+            return;
+        }
+        bytes = 0;
+        for (Range range : ranges.values().stream()
+                .sorted(Comparator.comparingLong(Range::since).reversed())
+                .toList()) {
+            if (bytes + range.bytes() <= MAX_BYTES / 2) {
+                bytes += range.bytes();
+            } else {
+                ranges.remove(range.start());
+            }
         }
     }
 

@@ -9,6 +9,7 @@ import io.ostraka.core.time.Cancellation;
 import io.ostraka.testing.Seeds;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Arrays;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -195,6 +196,18 @@ class TombstoneScanTest {
             assertThat(ranges.size()).isLessThanOrEqualTo(EmptyRanges.MAX_RANGES);
             assertThat(ranges.skipFrom(Keys.ofInt(10 * i), i)).isEqualTo(Keys.ofInt(10 * i + 5));
             assertThat(ranges.skipFrom(Keys.ofInt(10 * i), i - 1)).isEqualTo(Keys.ofInt(10 * i));
+        }
+    }
+
+    @Test
+    void rangesWithLongKeysAreKeptWithinTheLimitOfBytes() {
+        EmptyRanges ranges = new EmptyRanges();
+        for (int i = 0; i < 100; i++) {
+            byte[] start = Arrays.copyOf(Keys.ofInt(10 * i), 100_000);
+            byte[] end = Arrays.copyOf(Keys.ofInt(10 * i + 5), 100_000);
+            ranges.learn(start, end, i);
+            assertThat(ranges.skipFrom(start, i)).isEqualTo(end);
+            assertThat(ranges.size()).isLessThanOrEqualTo(10);
         }
     }
 }

@@ -9,7 +9,7 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * What a change of the catalog has removed. Everything that a member keeps in memory for a collection or index must go with it.
+ * The collections and indexes that a catalog change has removed. Everything that a member keeps in memory for a collection or index must go with it.
  *
  * @param idents the dropped collections and indexes
  * @param names the names whose collection was dropped, renamed or replaced

@@ -373,7 +373,10 @@ public final class Member implements AutoCloseable {
     /** Starts the tasks that run on every member. They read parameters, so the startup values must be set first. */
     public void startMaintenance() {
         tasks.task("disk-maintenance").onPlatformThread().start(Trigger.after(Duration.ofSeconds(1)), maintenance);
-        tasks.task("empty-range-expiry").every(Duration.ofHours(1), _ -> engine.forgetUnusedEmptyRanges());
+        tasks.task("cache-expiry").every(Duration.ofHours(1), _ -> {
+            engine.forgetUnusedEmptyRanges();
+            snapshots.pruneCounters();
+        });
         if (!settings.opening().equals(SetOpening.ALONE)) {
             new MembershipTasks(set).start(tasks);
         }

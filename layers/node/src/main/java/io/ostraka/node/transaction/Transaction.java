@@ -13,6 +13,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
@@ -34,6 +35,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
+import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -68,13 +70,16 @@ public final class Transaction {
     /** What a session remembers of its latest transaction. It outlives the transaction's data. */
     static final class Status {
         final long number;
-        final long startedNanos;
+
+        /** When the transaction started, and then when its statements ended. */
+        volatile long changedNanos;
+
         volatile State state = State.IN_PROGRESS;
         volatile boolean abortedByClient;
 
         Status(long number, long startedNanos) {
             this.number = number;
-            this.startedNanos = startedNanos;
+            changedNanos = startedNanos;
         }
     }
 
@@ -96,7 +101,7 @@ public final class Transaction {
 
     private final Snapshot base;
     private final Set<Namespace> locked = new HashSet<>();
-    private final Set<Namespace> created = new HashSet<>();
+    private final Map<Namespace, Integer> created = new ConcurrentHashMap<>();
     private final Set<DocumentId> touched = new HashSet<>();
     private final Set<UUID> collections = new HashSet<>();
     private final MemoryAccount memory = new MemoryAccount(MemoryPool.HEAP, Ceiling.IDLE);
@@ -266,12 +271,12 @@ public final class Transaction {
         return locked.contains(namespace);
     }
 
-    void markCreated(Namespace namespace) {
-        created.add(namespace);
+    void markCreated(CollectionEntry collection) {
+        created.put(collection.namespace(), collection.ident());
     }
 
     boolean hasCreated(Namespace namespace) {
-        return created.contains(namespace);
+        return created.containsKey(namespace);
     }
 
     /** Records that a document is locked and unchanged since the snapshot. */
@@ -379,6 +384,9 @@ public final class Transaction {
         status.state = next;
         snapshot.close();
         memory.close();
+        if (next == State.ABORTED && !created.isEmpty()) {
+            primary().forget(Set.copyOf(created.values()));
+        }
         if (next == State.COMMITTED || next == State.ABORTED) {
             unit.close();
         }

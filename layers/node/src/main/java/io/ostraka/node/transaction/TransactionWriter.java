@@ -519,9 +519,10 @@ public final class TransactionWriter {
         checks.checkDdl(operation, namespace, now);
         collections.reserveDatabaseName(transaction.unit(), namespace, operation);
         collections.addCreate(transaction.unit(), namespace, definition);
-        transaction.markCreated(namespace);
         transaction.publishChanges();
-        transaction.markChanged(transaction.snapshot().catalog().get(namespace).uuid());
+        CollectionEntry created = transaction.snapshot().catalog().get(namespace);
+        transaction.markCreated(created);
+        transaction.markChanged(created.uuid());
         return true;
     }
 

@@ -52,7 +52,7 @@ public final class Transactions {
     /** The transfer time while the router sends heartbeats: 100 s per MB. It has a limit because expiry ends deadlocks. */
     private static final long SLOW_TRANSFER_NANOS_PER_BYTE = 100_000;
 
-    /** Longer than a session lives. The outcome of a transaction that wrote is also in its session record. */
+    /** Longer than a client retries a commit. The outcome of a transaction that wrote is also in its session record. */
     private static final long OUTCOME_RETENTION_NANOS = TimeUnit.HOURS.toNanos(1);
 
     private record Running(Operation operation, Transaction transaction) {}
@@ -320,6 +320,7 @@ public final class Transactions {
         if (!open.remove(transaction.lsid(), transaction)) {
             return false;
         }
+        transaction.status().changedNanos = clock.nanos();
         whenEnded.accept(transaction.lsid(), transaction.number());
         transaction.moveTo(next);
         return true;
@@ -372,7 +373,7 @@ public final class Transactions {
 
     private synchronized void forgetOldOutcomes(long nowNanos) {
         while (!latest.isEmpty()
-                && nowNanos - latest.firstEntry().getValue().startedNanos > OUTCOME_RETENTION_NANOS
+                && nowNanos - latest.firstEntry().getValue().changedNanos > OUTCOME_RETENTION_NANOS
                 && !open.containsKey(latest.firstEntry().getKey())) {
             latest.pollFirstEntry();
         }

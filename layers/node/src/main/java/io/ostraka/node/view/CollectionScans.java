@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** How often plans have read each collection without an index since the member was opened. Safe for many threads. */
 public final class CollectionScans {
@@ -34,5 +35,9 @@ public final class CollectionScans {
 
     void forget(Set<Integer> idents) {
         idents.forEach(byIdent::remove);
+    }
+
+    void removeIf(Predicate<Integer> ident) {
+        byIdent.keySet().removeIf(ident);
     }
 }

@@ -4,6 +4,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
+import java.util.function.Predicate;
 
 /** How often plans have used each index since the member was opened. As many as there are indexes. Safe for many threads. */
 public final class IndexUses {
@@ -23,5 +24,9 @@ public final class IndexUses {
 
     void forget(Set<Integer> idents) {
         idents.forEach(byIdent::remove);
+    }
+
+    void removeIf(Predicate<Integer> ident) {
+        byIdent.keySet().removeIf(ident);
     }
 }

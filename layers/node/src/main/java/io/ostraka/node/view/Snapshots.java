@@ -25,6 +25,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 
 /** Opens snapshots on a member's store. Thread-safe. */
 public final class Snapshots {
@@ -61,6 +62,14 @@ public final class Snapshots {
 
     public StoreFiles files() {
         return engine.files();
+    }
+
+    /** Removes the usage counters that no removal has reported: those of aborted transactions and of reads after a drop. */
+    public void pruneCounters() {
+        Catalog catalog = catalog();
+        Predicate<Integer> absent = ident -> ident > 0 && !catalog.uses(ident);
+        learned.uses().removeIf(absent);
+        learned.scans().removeIf(absent);
     }
 
     /** See {@link StateMachine#onRemoval}. */

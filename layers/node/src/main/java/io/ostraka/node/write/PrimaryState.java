@@ -133,8 +133,8 @@ public final class PrimaryState {
                 + 1;
     }
 
-    /** Discards the state of collections whose drop has committed. Those that a transaction is creating must keep theirs. */
-    void forget(Set<Integer> idents) {
+    /** Discards the state of collections whose drop has committed, or whose creation was aborted. */
+    public void forget(Set<Integer> idents) {
         idents.forEach(lastRecord::remove);
         divergentKeys.forget(idents);
         unsortedSeries.forget(idents);

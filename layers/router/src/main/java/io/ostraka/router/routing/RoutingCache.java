@@ -124,7 +124,7 @@ public final class RoutingCache {
         return entry;
     }
 
-    /** Forgets the collections that were not used since the previous call. A router is not told of other routers' drops. */
+    /** Forgets the collections that were not used since the previous call. Another router may have dropped them. */
     public void forgetUnused() {
         entries.values().removeIf(entry -> !entry.used);
         entries.values().forEach(entry -> entry.used = false);

@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
 /** Removes what the {@code config} database no longer needs, whether or not the balancer is on. */
 @NullMarked
 final class CatalogCleaner implements Task.Step {
-    /** A new primary first hears from the running routers, which ping every ten seconds. */
+    /** A new primary first waits for the pings of the running routers, which come every ten seconds. */
     static final Duration INTERVAL = Duration.ofMinutes(1);
 
     /** The interval of the steps that scan a large collection. */

@@ -132,7 +132,13 @@ final class AgingDay {
                 var _ = router.untilKnown("d", router.inSession(BsonDocument.parse(command)));
             }
         }
-        var _ = world.clientOfRouter(0).begin(other).statement("{find: 'articles', batchSize: 1}");
+        SimulatedTransaction abandoned = world.clientOfRouter(0).begin(other);
+        for (String statement : List.of(
+                "{find: 'articles', batchSize: 1}",
+                "{insert: 'neverCommitted', documents: [{}]}",
+                "{find: 'neverCommitted'}")) {
+            var _ = abandoned.statement(statement);
+        }
     }
 
     private void logEvents() {

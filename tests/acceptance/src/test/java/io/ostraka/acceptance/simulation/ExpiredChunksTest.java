@@ -81,6 +81,23 @@ class ExpiredChunksTest {
     }
 
     @Test
+    void aLogThatHasExpiredCompletelySinceThePreviousPassIsMerged() {
+        simulate(cluster -> {
+            var _ = cluster.world()
+                    .clientOfConfigServer()
+                    .untilKnown("admin", BsonDocument.parse("{setParameter: 1, autoMergerIntervalSecs: 3600}"));
+            create(cluster, "log", 7, true);
+            cluster.admin("{balancerStart: 1}");
+            cluster.pause(TWO_ROUNDS);
+            cluster.write("{delete: 'log', deletes: [{q: {k: 40}, limit: 1}]}");
+            cluster.pause(TWO_ROUNDS);
+            cluster.world().clock().jump(Duration.ofHours(1));
+            cluster.pause(TWO_ROUNDS);
+            assertThat(bounds(cluster, "log")).isEmpty();
+        });
+    }
+
+    @Test
     void otherEmptyChunksStay() {
         simulate(cluster -> {
             List<String> unmerged = List.of("noTtl", "noData", "noBalancing", "noMerging", "noMigrations");

@@ -148,7 +148,7 @@ public final class AutoMerger {
         return bytes(row, chunks, false);
     }
 
-    /** Even as an estimate, only the size of an empty chunk is 0. */
+    /** Returns the sizes of chunks in bytes. An estimate is 0 only for an empty chunk. */
     List<Long> bytes(CollectionRow row, List<ChunkRow> chunks, boolean estimate) {
         Map<ShardId, List<ChunkRow>> byShard = chunks.stream().collect(Collectors.groupingBy(ChunkRow::shard));
         Map<ChunkRow, Long> all = new HashMap<>();

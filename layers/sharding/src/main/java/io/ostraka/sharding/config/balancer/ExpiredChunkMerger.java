@@ -25,6 +25,7 @@ import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collection;
 import java.util.Deque;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -62,6 +63,9 @@ public final class ExpiredChunkMerger {
     private final MergeTimer timer;
     private final Deque<Position> pending = new ArrayDeque<>();
 
+    /** The expiring collections that had data since the previous pass. Any other may have been split in advance. */
+    private final Set<String> used = new HashSet<>();
+
     /** {@code term} is killed when this primary steps down. */
     public ExpiredChunkMerger(
             ConfigServices services,
@@ -81,11 +85,17 @@ public final class ExpiredChunkMerger {
 
     /** Merges a few chunks of one collection, and returns whether more steps are pending. */
     boolean step(ShardSizes.Survey survey, Set<ShardId> unavailable) {
+        for (DataSizesReply reply : survey.replies().values()) {
+            reply.expiring().stream()
+                    .filter(name -> reply.bytes().getOrDefault(name, 0L) > 0)
+                    .forEach(used::add);
+        }
         if (pending.isEmpty() && timer.restartIfDue()) {
             services.catalog().collections(Optional.empty()).stream()
-                    .filter(row -> isEligible(row, survey))
+                    .filter(row -> used.contains(row.namespace().toString()) && isEligible(row, survey))
                     .forEach(row -> pending.add(new Position(
                             row.namespace(), row.generation(), row.key().lowest())));
+            used.clear();
         }
         Position position = pending.pollFirst();
         if (position == null) {
@@ -109,15 +119,12 @@ public final class ExpiredChunkMerger {
         return !pending.isEmpty();
     }
 
-    /** A collection without any data may have been split in advance. */
     private boolean isEligible(CollectionRow row, ShardSizes.Survey survey) {
         String name = row.namespace().toString();
         Collection<DataSizesReply> replies = survey.replies().values();
         return !row.key().hasHashed()
                 && !row.isUnsplittable()
-                && replies.stream()
-                        .anyMatch(reply ->
-                                reply.expiring().contains(name) && reply.bytes().getOrDefault(name, 0L) > 0)
+                && replies.stream().anyMatch(reply -> reply.expiring().contains(name))
                 && replies.stream().noneMatch(reply -> reply.withoutKeyIndex().contains(name))
                 && isEnabled(row);
     }

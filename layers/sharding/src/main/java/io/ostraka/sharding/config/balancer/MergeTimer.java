@@ -4,7 +4,7 @@ import io.ostraka.core.time.Clock;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
-/** Tells when the next automatic merge is due. The interval can change at any time. Not thread-safe. */
+/** Schedules the automatic merges. The interval can change at any time. Not thread-safe. */
 @NullMarked
 final class MergeTimer {
     private final Clock clock;
