@@ -384,7 +384,8 @@ public final class Transaction {
         status.state = next;
         snapshot.close();
         memory.close();
-        if (next == State.ABORTED && !created.isEmpty()) {
+        // No other writer can see these collections yet. After a commit, their counters are read from the store.
+        if ((next == State.ABORTED || next == State.PREPARED) && !created.isEmpty()) {
             primary().forget(Set.copyOf(created.values()));
         }
         if (next == State.COMMITTED || next == State.ABORTED) {

@@ -133,7 +133,7 @@ public final class PrimaryState {
                 + 1;
     }
 
-    /** Discards the state of collections whose drop has committed, or whose creation was aborted. */
+    /** Discards the state of collections whose drop has committed, or whose creating transaction has written its last record. */
     public void forget(Set<Integer> idents) {
         idents.forEach(lastRecord::remove);
         divergentKeys.forget(idents);

@@ -64,7 +64,7 @@ public final class ExpiredChunkMerger {
     private final Deque<Position> pending = new ArrayDeque<>();
 
     /** The expiring collections that had data since the previous pass. Any other may have been split in advance. */
-    private final Set<String> used = new HashSet<>();
+    private final Set<Generation> used = new HashSet<>();
 
     /** {@code term} is killed when this primary steps down. */
     public ExpiredChunkMerger(
@@ -88,11 +88,13 @@ public final class ExpiredChunkMerger {
         for (DataSizesReply reply : survey.replies().values()) {
             reply.expiring().stream()
                     .filter(name -> reply.bytes().getOrDefault(name, 0L) > 0)
-                    .forEach(used::add);
+                    .forEach(name -> services.catalog()
+                            .collection(Namespace.parse(name))
+                            .ifPresent(row -> used.add(row.generation())));
         }
         if (pending.isEmpty() && timer.restartIfDue()) {
             services.catalog().collections(Optional.empty()).stream()
-                    .filter(row -> used.contains(row.namespace().toString()) && isEligible(row, survey))
+                    .filter(row -> used.contains(row.generation()) && isEligible(row, survey))
                     .forEach(row -> pending.add(new Position(
                             row.namespace(), row.generation(), row.key().lowest())));
             used.clear();
