@@ -4,12 +4,14 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.write.Bypass;
+import io.ostraka.command.transaction.RetryKey;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.collection.CollectionWriter;
 import io.ostraka.node.lock.IndexKey;
@@ -229,6 +231,9 @@ public final class Inserter {
             int from = next;
             List<Ready> group = prepare(unit, collection);
 
+            if (hasRetryKeys(collection)) {
+                unit.locks().manyDocuments(collection.ident(), unit.primary().nextMany());
+            }
             List<RecordId> ids = lockNewRecords(unit, collection, group);
             List<IndexKey> keys = new ArrayList<>();
             group.forEach(ready -> keys.addAll(UniqueCheck.toLock(ready.keys)));
@@ -271,7 +276,7 @@ public final class Inserter {
             for (int i = 0; i < group.size(); i++) {
                 Ready ready = group.get(i);
                 DocumentOwnership ownership = DocumentOwnership.of(now, locked, ready.shardKey);
-                boolean blocked = ownership == DocumentOwnership.BLOCKED;
+                boolean blocked = ownership == DocumentOwnership.BLOCKED || isRetryKeyMoving(now, locked, ready);
                 boolean failed = !blocked && !insert(changes, unique, now, ids.get(i), ready, ownership);
                 // The earlier documents may evict the duplicate from a capped collection.
                 if (blocked
@@ -288,6 +293,28 @@ public final class Inserter {
                     return;
                 }
             }
+        }
+
+        private boolean hasRetryKeys(CollectionEntry collection) {
+            return collection
+                    .ownership()
+                    .filter(ownership -> RetryKey.appliesTo(ownership.key(), operation.options()))
+                    .isPresent();
+        }
+
+        /** A router may have generated the {@code _id}. A retry then follows another key, whose migration must take the result. */
+        private boolean isRetryKeyMoving(CollectionEntry now, CollectionEntry locked, Ready ready) {
+            if (!hasRetryKeys(locked)) {
+                return false;
+            }
+            Ownership ownership = locked.ownership().orElseThrow();
+            return !now.ownership().equals(locked.ownership())
+                    || (!ownership.blocked().isEmpty()
+                            && ownership.blocks(RetryKey.of(
+                                    ownership.key(),
+                                    ready.document,
+                                    operation.options(),
+                                    recorded.numbers().applyAsInt(ready.index))));
         }
 
         private boolean insert(

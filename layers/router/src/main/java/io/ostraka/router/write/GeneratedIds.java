@@ -1,7 +1,7 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.transaction.RetryKey;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.RoutingTable;
@@ -11,7 +11,6 @@ import io.ostraka.core.time.Ids;
 import java.util.List;
 import org.bson.BsonObjectId;
 import org.bson.BsonValue;
-import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -19,14 +18,11 @@ import org.jspecify.annotations.Nullable;
  * Routes the documents of one insert command that have no {@code _id}, and generates one for each. Not thread-safe.
  *
  * <p>Each attempt of a retryable insert generates other values, but must reach the shard that has the first attempt's result.
- * If the shard key includes {@code _id}, the result is therefore stored on the owner of a key that every attempt derives
- * alike. Usually that shard also owns the document; otherwise the insert is a {@link Route.Handover}.
+ * If the shard key includes {@code _id}, the result is therefore stored on the owner of its {@link RetryKey}.
+ * Usually that shard also owns the document; otherwise the insert is a {@link Route.Handover}.
  */
 @NullMarked
 final class GeneratedIds {
-    /** In a ranged key, new ObjectIds share a chunk with this one, unless a chunk starts in the future. */
-    private static final BsonValue HIGHEST_OBJECT_ID = new BsonObjectId(new ObjectId("f".repeat(24)));
-
     /** Finding an {@code _id} whose hash a given shard owns takes one try per shard on average. */
     private static final int MAX_TRIES = 1_000;
 
@@ -50,19 +46,18 @@ final class GeneratedIds {
 
     /** Whether a retry can generate a document with another shard key value. */
     boolean affectRetries(ShardKey key) {
-        return options.lsid().isPresent()
-                && options.txnNumber().isPresent()
-                && options.transaction() == Operation.InTransaction.NO
-                && key.fields().contains("_id");
+        return RetryKey.appliesTo(key, options);
     }
 
     /** Routes a document to the same shard in every attempt. Requires {@link #affectRetries}. */
     Route routeRetryable(int index, RoutingTable table) {
-        RawDocument keyFields = keyFields(documents.get(index), table.key());
-        boolean hashed = table.key().isHashed(table.key().fields().indexOf("_id"));
-        ShardId shard = owner(hashed ? statementIdentity(index) : HIGHEST_OBJECT_ID, keyFields, table);
-        for (int tries = 1; !owner(id(index), keyFields, table).equals(shard); tries++) {
-            if (!hashed || tries == MAX_TRIES) {
+        ShardKey key = table.key();
+        RawDocument given = documents.get(index);
+        ShardId shard = table.ownerOf(RetryKey.of(key, given, options, options.statement(index)));
+        for (int tries = 1;
+                !table.ownerOf(RetryKey.withId(key, given, id(index))).equals(shard);
+                tries++) {
+            if (!RetryKey.hashesId(key) || tries == MAX_TRIES) {
                 return new Route.Handover(shard, document(index));
             }
             generated[index] = null;
@@ -77,31 +72,6 @@ final class GeneratedIds {
             generated[index] = id;
         }
         return id;
-    }
-
-    private BsonValue statementIdentity(int index) {
-        return new RawBuilder()
-                .put("lsid", options.lsid().orElseThrow())
-                .put("txnNumber", options.txnNumber().orElseThrow())
-                .put("stmtId", options.statement(index))
-                .build()
-                .toBson();
-    }
-
-    /** Returns the top-level fields that hold the shard key, so that a try does not copy a large document. */
-    private static RawDocument keyFields(RawDocument document, ShardKey key) {
-        RawBuilder fields = new RawBuilder();
-        for (RawCursor field = document.cursor(); field.next(); ) {
-            String name = field.name();
-            if (key.fields().stream().anyMatch(path -> path.equals(name) || path.startsWith(name + "."))) {
-                fields.element(field);
-            }
-        }
-        return fields.build();
-    }
-
-    private static ShardId owner(BsonValue id, RawDocument keyFields, RoutingTable table) {
-        return table.ownerOf(table.key().keyOf(prependId(id, keyFields)));
     }
 
     private static RawDocument prependId(BsonValue id, RawDocument document) {
