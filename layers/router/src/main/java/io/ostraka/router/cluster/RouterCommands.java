@@ -128,8 +128,9 @@ final class RouterCommands {
     private BsonDocument setParameter(Fields fields, Operation operation) {
         BsonDocument reply = changeSettings(fields, operation);
         if (fields.own() instanceof BsonDocument parameter
-                && parameter.containsKey(ClusterParameters.DIRECT_SHARD_ACCESS)) {
-            reply.append("unconfirmed", DirectShardAccess.synchronize(services, client, operation));
+                && parameter.get(ClusterParameters.DIRECT_SHARD_ACCESS) instanceof BsonDocument value) {
+            reply.putAll(DirectShardAccess.synchronize(
+                    services, client, BsonBoolean.TRUE.equals(value.get("reject")), operation));
         }
         return reply;
     }

@@ -353,6 +353,10 @@ class DirectShardAccessTest {
         assertThat(listed(console.admin, "directShardOperations"))
                 .singleElement()
                 .satisfies(row -> assertThat(row).containsEntry("exempt", true));
+        assertThat(console.admin
+                        .run("{setClusterParameter: {directShardAccess: {reject: true}}}")
+                        .getString("warning"))
+                .contains("exempt from the rejection", "root");
     }
 
     @Test
