@@ -10,6 +10,7 @@ import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -24,18 +25,25 @@ public record StreamPlacement(long time, Optional<PlacementVersion> version, Opt
     /** The command that returns it. It needs data format 9. */
     public static final String COMMAND = "_configsvrGetStreamPlacement";
 
-    /** The type of a rename's coordinator. Its ID names only the source, which is in the target's database. */
+    /** How long {@code config.placementHistory} keeps an outdated entry. */
+    public static final long HISTORY_SECONDS = 86_400;
+
+    /** The type of a rename's coordinator. Its ID names only the source. */
     public static final String RENAME = "renameCollection";
 
     /** These operations change the metadata before they write their events. */
     private static final Set<String> DROPS = Set.of("dropCollection", "dropDatabase", "dropDatabaseSequence");
 
-    /** Whether the coordinator with this ID can write a collection's event on a shard that is no owner. */
-    public static boolean writesEvents(BsonDocument coordinatorId, Namespace namespace) {
+    /**
+     * Whether a coordinator can write a collection's event on a shard that is no owner.
+     *
+     * @param to the coordinator's field of that name, which is the target of a rename
+     */
+    public static boolean writesEvents(BsonDocument coordinatorId, Optional<BsonValue> to, Namespace namespace) {
         String type = coordinatorId.getString("type").getValue();
         String name = coordinatorId.getString("ns").getValue();
         return type.equals(RENAME)
-                ? name.startsWith(namespace.database() + ".")
+                ? name.equals(namespace.toString()) || to.equals(Optional.of(new BsonString(namespace.toString())))
                 : DROPS.contains(type) && (name.equals(namespace.toString()) || name.equals(namespace.database()));
     }
 

@@ -43,7 +43,15 @@ public record ClusterServices(
 
     /** All documents of a collection that the config servers keep, as they are now. */
     public List<BsonDocument> ofConfig(String collection, Operation operation) {
-        RawDocument find = new RawBuilder().put("find", collection).build();
+        return ofConfig(collection, new BsonDocument(), operation);
+    }
+
+    /** Returns the matching documents of a collection in {@code config}. */
+    public List<BsonDocument> ofConfig(String collection, BsonDocument filter, Operation operation) {
+        RawDocument find = new RawBuilder()
+                .put("find", collection)
+                .put("filter", RawDocument.of(filter))
+                .build();
         ShardCursor cursor = ShardCursor.onConfig(config, "config", find, operation);
         List<BsonDocument> rows = new ArrayList<>();
         cursor.forEach(operation, row -> rows.add(row.toBson()));

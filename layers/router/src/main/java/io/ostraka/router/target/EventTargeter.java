@@ -7,11 +7,13 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.router.routing.Routing;
-import java.util.HashMap;
+import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeMap;
 import java.util.TreeSet;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -19,7 +21,8 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Finds the shards that can have a collection's change events. A shard writes only documents that it owns both before and after
- * the write, so the shard key in each part of an event leads to that event's shard.
+ * the write, so the shard key in each part of an event leads to that event's shard. The result is always the owners of one
+ * set of keys, which a stream can follow through migrations.
  */
 @NullMarked
 public final class EventTargeter {
@@ -48,13 +51,17 @@ public final class EventTargeter {
         };
     }
 
+    /**
+     * Returns the shards of the most selective condition. An intersection would not stay valid: a migration can bring the keys of
+     * two conditions together on a shard, although the stream has read neither of their owners.
+     */
     private static Set<ShardId> shardsOfAll(Routing routing, List<EventCondition> conditions) {
-        Set<ShardId> shards = new TreeSet<>(routing.shards());
-        Map<String, BsonArray> byPart = new HashMap<>();
+        List<Set<ShardId>> candidates = new ArrayList<>();
+        Map<String, BsonArray> byPart = new TreeMap<>();
         List<String> key = routing.table().orElseThrow().key().fields();
         for (EventCondition condition : conditions) {
             if (!(condition instanceof EventCondition.Comparison comparison)) {
-                shards.retainAll(shards(routing, condition));
+                candidates.add(shards(routing, condition));
                 continue;
             }
             for (String part : PARTS) {
@@ -66,8 +73,8 @@ public final class EventTargeter {
         }
         for (BsonArray filters : byPart.values()) {
             Filter filter = FilterParser.parse(new BsonDocument("$and", filters));
-            shards.retainAll(Targeter.of(routing, filter, SIMPLE_COLLATION).shards());
+            candidates.add(Targeter.of(routing, filter, SIMPLE_COLLATION).shards());
         }
-        return shards;
+        return candidates.stream().min(Comparator.comparingInt(Set::size)).orElseGet(routing::shards);
     }
 }

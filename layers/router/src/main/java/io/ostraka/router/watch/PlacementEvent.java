@@ -1,6 +1,5 @@
 package io.ostraka.router.watch;
 
-import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Generation;
@@ -11,7 +10,6 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
-import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.Document;
@@ -21,8 +19,15 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 sealed interface PlacementEvent {
     record ShardAdded(ShardId shard, long topologyTime) implements PlacementEvent {
-        boolean isAfter(ResumeToken position) {
-            return Long.compareUnsigned(topologyTime, position.time()) > 0;
+        /** Reads a document of {@code config.shards}. */
+        static ShardAdded of(BsonDocument shard) {
+            return new ShardAdded(
+                    new ShardId(shard.getString("_id").getValue()),
+                    shard.get("topologyTime") instanceof BsonTimestamp added ? added.getValue() : 0);
+        }
+
+        boolean isAfter(long time) {
+            return Long.compareUnsigned(topologyTime, time) > 0;
         }
     }
 
@@ -37,14 +42,8 @@ sealed interface PlacementEvent {
     /** The collection's document was written. A new generation can have other owners and another shard key. */
     record CollectionWritten(Generation generation) implements PlacementEvent {}
 
-    /** The collection or its database was dropped or untracked, or such an operation is running. */
+    /** The collection or its database was dropped, renamed or untracked, or such an operation is running. */
     record Ddl() implements PlacementEvent {}
-
-    /**
-     * Another collection of the database is being renamed to another name, or its rename has ended. The end does not name the
-     * target, so only a stream that has passed the rename's start may ignore it.
-     */
-    record OtherRename() implements PlacementEvent {}
 
     /**
      * Returns the stages that select these events from a stream on {@code config}.
@@ -64,11 +63,12 @@ sealed interface PlacementEvent {
                     .append("fullDocument.decision", "COMMITTED"));
             branches.add(new Document("ns.coll", "coordinators")
                     .append("documentKey._id.ns", new Document("$in", List.of(name, namespace.database()))));
-            branches.add(
-                    new Document("ns.coll", "coordinators").append("documentKey._id.type", StreamPlacement.RENAME));
+            branches.add(new Document("ns.coll", "coordinators")
+                    .append("documentKey._id.type", StreamPlacement.RENAME)
+                    .append("fullDocument.to", name));
         });
         Document fields = new Document("ns", 1).append("documentKey", 1);
-        for (String field : List.of("topologyTime", "from", "to", "primary", "lastmodEpoch", "timestamp")) {
+        for (String field : List.of("_id", "topologyTime", "from", "to", "primary", "lastmodEpoch", "timestamp")) {
             fields.append("fullDocument." + field, 1);
         }
         return List.of(
@@ -82,13 +82,11 @@ sealed interface PlacementEvent {
         BsonValue id = event.getDocument("documentKey").get("_id", BsonNull.VALUE);
         Optional<BsonDocument> written = Optional.ofNullable(event.getDocument("fullDocument", null));
         return switch (event.getDocument("ns").getString("coll").getValue()) {
-            case "shards" -> {
-                ShardId shard = new ShardId(id.asString().getValue());
-                yield Optional.of(
+            case "shards" ->
+                Optional.of(
                         written.isPresent()
-                                ? new ShardAdded(shard, topologyTime(written.get()))
-                                : new ShardRemoved(shard));
-            }
+                                ? ShardAdded.of(written.get())
+                                : new ShardRemoved(new ShardId(id.asString().getValue())));
             case "movePlans" -> written.map(plan -> new Migrated(shard(plan, "from"), shard(plan, "to")));
             case "databases" ->
                 Optional.of(written.isPresent() ? new PrimaryShardSet(shard(written.get(), "primary")) : new Ddl());
@@ -96,24 +94,10 @@ sealed interface PlacementEvent {
                 Optional.of(written.isPresent() ? new CollectionWritten(generation(written.get())) : new Ddl());
             default ->
                 collection
-                        .filter(namespace -> StreamPlacement.writesEvents(id.asDocument(), namespace))
-                        .map(namespace ->
-                                isOtherRename(id.asDocument(), written, namespace) ? new OtherRename() : new Ddl());
+                        .filter(namespace -> StreamPlacement.writesEvents(
+                                id.asDocument(), written.map(coordinator -> coordinator.get("to")), namespace))
+                        .map(_ -> new Ddl());
         };
-    }
-
-    private static boolean isOtherRename(
-            BsonDocument coordinatorId, Optional<BsonDocument> written, Namespace namespace) {
-        BsonString name = new BsonString(namespace.toString());
-        return coordinatorId.getString("type").getValue().equals(StreamPlacement.RENAME)
-                && !coordinatorId.getString("ns").equals(name)
-                && written.filter(coordinator -> coordinator.getString("to").equals(name))
-                        .isEmpty();
-    }
-
-    /** Returns when the shard of a {@code config.shards} document was added. */
-    static long topologyTime(BsonDocument shard) {
-        return shard.get("topologyTime") instanceof BsonTimestamp added ? added.getValue() : 0;
     }
 
     private static ShardId shard(BsonDocument document, String field) {

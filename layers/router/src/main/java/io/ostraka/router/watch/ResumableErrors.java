@@ -3,11 +3,10 @@ package io.ostraka.router.watch;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.placement.ShardId;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
-/** The errors after which a stream can resume, and the one after which it cannot. */
+/** The errors after which a stream can resume. */
 @NullMarked
 final class ResumableErrors {
     /** The loss of a shard's cursor, which the client's own cursor can outlive. */
@@ -26,14 +25,5 @@ final class ResumableErrors {
                 ? ErrorCode.RETRY_CHANGE_STREAM.because(
                         "The change stream lost its cursor on a shard: %s", String.valueOf(error.getMessage()))
                 : error;
-    }
-
-    static CommandException historyLost(ShardId shard) {
-        return ErrorCode.CHANGE_STREAM_HISTORY_LOST
-                .because(
-                        "Cannot resume the change stream: shard '%s' was removed after the resume point, and its "
-                                + "history is lost. Start from a later time.",
-                        shard.name())
-                .labelled("NonResumableChangeStreamError");
     }
 }

@@ -35,10 +35,14 @@ import org.jspecify.annotations.Nullable;
 final class ShardFeed {
     @FunctionalInterface
     interface Opener {
-        ShardCursor open(ResumeToken after, Optional<StreamPoll.Watcher> watcher, Operation operation);
+        /** Returns empty if the shard was removed, and has no events after the position. */
+        Optional<ShardCursor> open(ResumeToken after, Optional<StreamPoll.Watcher> watcher, Operation operation);
     }
 
     static final int BATCH_SIZE = 100;
+
+    /** The position of a feed that can get no more events, although the stream goes on. */
+    private static final ResumeToken END = ResumeToken.highWater(-1);
 
     /** How long a cursor that cannot park waits for events. */
     private static final long AWAIT_MILLIS = 1_000;
@@ -175,7 +179,7 @@ final class ShardFeed {
 
     /** Starts a request if the cursor may have events and none is buffered. */
     void fetchIfNeeded() {
-        if (fetching || !isPending() || (poller().isPresent() && !keepAlive.hasPassed())) {
+        if (fetching || !isPending() || fetched.equals(END) || (poller().isPresent() && !keepAlive.hasPassed())) {
             return;
         }
         monitor.ifPresent(FeedMonitor::reset);
@@ -195,7 +199,12 @@ final class ShardFeed {
         try {
             Optional<ShardCursor> open = cursor;
             open.ifPresent(known -> known.fetch(BATCH_SIZE, OptionalLong.of(AWAIT_MILLIS), operation));
-            ShardCursor filled = open.orElseGet(() -> opener.open(fetched, watcher(), operation));
+            ShardCursor filled =
+                    open.or(() -> opener.open(fetched, watcher(), operation)).orElse(null);
+            if (filled == null) {
+                fetched = END;
+                return;
+            }
             if (!prefetched.tryHold(MemoryUse.RETAINED, filled.bufferedBytes())) {
                 cursor = Optional.empty();
                 filled.close(services.clock());

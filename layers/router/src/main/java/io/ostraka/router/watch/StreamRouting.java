@@ -1,6 +1,5 @@
 package io.ostraka.router.watch;
 
-import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.EventCondition;
 import io.ostraka.command.watch.StreamPlacement;
@@ -10,21 +9,16 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.EventTargeter;
-import java.util.Comparator;
-import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.TreeSet;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Asks the config servers which shards one stream must read. */
+/** Asks the config servers for the current owners of the keys that one stream selects. */
 @NullMarked
 final class StreamRouting {
     private final ClusterServices services;
@@ -54,7 +48,7 @@ final class StreamRouting {
         return collection;
     }
 
-    /** Returns the stream's current target, or empty if it must read all shards for now. */
+    /** Returns the stream's current target, or empty if it has no collection or a DDL operation is running on that. */
     Optional<StreamTarget> target(Operation operation) {
         return collection.flatMap(namespace -> placement(namespace, operation)
                 .filter(placement -> !placement.inDdl())
@@ -75,63 +69,21 @@ final class StreamRouting {
 
     private Optional<StreamTarget> target(Namespace namespace, StreamPlacement placement, Operation operation) {
         if (placement.version().isEmpty()) {
-            Set<ShardId> primary = placement.primary().map(Set::of).orElse(Set.of());
-            return Optional.of(new StreamTarget(placement.time(), primary, Optional.empty()));
+            return Optional.of(new StreamTarget(
+                    placement.time(),
+                    placement.primary().map(primary -> new StreamShards.Owners(Set.of(primary), Optional.empty()))));
         }
         PlacementVersion version = placement.version().get();
         return ifAt(version, services.cache().get(namespace, operation))
                 .or(() -> ifAt(version, services.cache().latest(namespace, operation)))
-                .map(routing -> new StreamTarget(
-                        placement.time(), EventTargeter.shards(routing, condition), Optional.of(version.generation())));
+                .map(routing -> new StreamShards.Owners(
+                        EventTargeter.shards(routing, condition), Optional.of(version.generation())))
+                .map(owners -> new StreamTarget(placement.time(), Optional.of(owners)));
     }
 
     private static Optional<Routing> ifAt(PlacementVersion version, Routing routing) {
         return routing.table()
                 .filter(table -> table.highest().agreesWith(version))
                 .map(_ -> routing);
-    }
-
-    /** Returns the current shards without those that were added after a time. It also reloads their addresses. */
-    Set<ShardId> shardsAt(long time, Operation operation) {
-        return shardsAt(time, new GetShardsRequest(), operation);
-    }
-
-    /** Returns the current shards, oldest first. Throws ShardNotFound if there is none. */
-    List<PlacementEvent.ShardAdded> shardsByAge(Operation operation) {
-        List<PlacementEvent.ShardAdded> shards =
-                services
-                        .shards()
-                        .requestPlacement(new GetShardsRequest().toBson(), operation)
-                        .getArray("shards")
-                        .stream()
-                        .map(BsonValue::asDocument)
-                        .map(row -> new PlacementEvent.ShardAdded(
-                                new ShardId(row.getString("_id").getValue()), PlacementEvent.topologyTime(row)))
-                        .sorted(Comparator.comparing(PlacementEvent.ShardAdded::topologyTime, Long::compareUnsigned))
-                        .toList();
-        if (shards.isEmpty()) {
-            throw ErrorCode.SHARD_NOT_FOUND.because(
-                    "Cannot resume a change stream: the cluster has no shard. Add the replica set with sh.addShard() first.");
-        }
-        return shards;
-    }
-
-    /** Whether a shard still exists, and was not added after a time. */
-    boolean existedAt(ShardId shard, long time, Operation operation) {
-        boolean filters =
-                DataFormat.PAGED_ROUTING.isAllowedIn(services.shards().dataFormat(DataFormat.PAGED_ROUTING, operation));
-        return shardsAt(time, new GetShardsRequest(Optional.of(shard).filter(_ -> filters)), operation)
-                .contains(shard);
-    }
-
-    private Set<ShardId> shardsAt(long time, GetShardsRequest request, Operation operation) {
-        BsonDocument reply = services.shards().requestPlacement(request.toBson(), operation);
-        Set<ShardId> shards = new TreeSet<>();
-        for (BsonValue shard : reply.getArray("shards")) {
-            if (Long.compareUnsigned(PlacementEvent.topologyTime(shard.asDocument()), time) <= 0) {
-                shards.add(new ShardId(shard.asDocument().getString("_id").getValue()));
-            }
-        }
-        return shards;
     }
 }

@@ -2,7 +2,9 @@
  * Change streams on a router: the events of several shards, merged in the order of cluster time.
  *
  * <ul>
- *   <li>{@link io.ostraka.router.watch.StreamOpener} opens a stream. {@code StreamRouting} finds the shards that can have its events.
+ *   <li>{@link io.ostraka.router.watch.StreamOpener} opens a stream. {@code StreamStart} plans its position and its
+ *       {@code StreamShards}, and {@code HistoryCheck} decides whether it could skip an event. Both get their facts from a
+ *       {@code ClusterHistory}.
  *   <li>A {@code ShardFeed} is its cursor on one shard. The {@code FeedSet} has one for each of those shards, and one on the config
  *       servers, whose {@code PlacementEvent}s add and remove the others.
  *   <li>{@code ClusterStream} merges the feeds. It returns an event when every other feed has passed that event's time. An idle shard

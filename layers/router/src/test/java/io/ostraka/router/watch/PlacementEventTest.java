@@ -4,31 +4,21 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.watch.PlacementEvent.Ddl;
-import io.ostraka.router.watch.PlacementEvent.OtherRename;
-import java.util.List;
 import java.util.Optional;
-import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.junit.jupiter.api.Test;
 
 class PlacementEventTest {
     @Test
-    void onlyARenameFromOrToTheCollectionWidensAnOpenStream() {
+    void onlyARenameFromOrToTheCollectionIsAnEvent() {
         assertThat(parse(rename("db.c", "db.x"))).contains(new Ddl());
         assertThat(parse(rename("db.x", "db.c"))).contains(new Ddl());
-        assertThat(parse(rename("db.x", "db.y"))).contains(new OtherRename());
-        assertThat(parse(endOfRename("db.x"))).contains(new OtherRename());
+        assertThat(parse(endOfRename("db.c"))).contains(new Ddl());
+        assertThat(parse(rename("db.x", "db.y"))).isEmpty();
+        assertThat(parse(endOfRename("db.x"))).isEmpty();
         assertThat(parse(rename("other.x", "other.c"))).isEmpty();
-    }
-
-    @Test
-    void aStreamThatResumesBeforeTheEndOfARenameReadsAllShards() {
-        StreamTarget target = new StreamTarget(1, Set.of(new ShardId("a")), Optional.empty());
-        assertThat(target.shardsBefore(List.of(parse(endOfRename("db.x")).orElseThrow())))
-                .isEmpty();
     }
 
     private static BsonDocument rename(String from, String to) {

@@ -300,7 +300,9 @@ public final class ClusterCatalog {
                     then.database(namespace.database()).map(DatabaseRow::primary),
                     then.store.raw(COORDINATORS, new BsonDocument()).stream()
                             .anyMatch(coordinator -> StreamPlacement.writesEvents(
-                                    coordinator.get("_id").asDocument(), namespace)));
+                                    coordinator.get("_id").asDocument(),
+                                    Optional.ofNullable(coordinator.get("to")),
+                                    namespace)));
         });
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.command.watch.StreamPlacement;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
@@ -27,8 +28,6 @@ import org.bson.BsonTimestamp;
  */
 public final class PlacementHistory {
     public static final String HISTORY = "placementHistory";
-    /** For how long is kept what is not so any more. */
-    private static final long KEPT_SECONDS = 86_400;
 
     static final int BATCH = 500;
 
@@ -84,7 +83,7 @@ public final class PlacementHistory {
      */
     public void trim(long wallMillis, List<ShardRow> shards, Operation operation) {
         Trim trim = new Trim(shards);
-        long cutoff = wallMillis / 1_000 - KEPT_SECONDS;
+        long cutoff = wallMillis / 1_000 - StreamPlacement.HISTORY_SECONDS;
         store.scan(HISTORY, entry -> {
             operation.checkAlive();
             if (Integer.toUnsignedLong(entry.get("timestamp").asTimestamp().getTime()) < cutoff) {

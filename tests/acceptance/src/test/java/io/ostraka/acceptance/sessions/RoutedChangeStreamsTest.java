@@ -312,11 +312,9 @@ class RoutedChangeStreamsTest {
                 things.updateOne(eq("k", 50), inc("n", 1));
                 things.updateOne(eq("k", -10), inc("end", 1));
                 assertThat(inOrder(cursor)).containsExactly("n2", "n3");
-                // A stream that begins before the shard was removed cannot know what was there.
-                assertThatThrownBy(() -> take(things.watch().startAfter(before), 1))
-                        .isInstanceOfSatisfying(
-                                MongoException.class,
-                                e -> assertThat(e.getCode()).isEqualTo(286));
+                try (var resumed = things.watch().startAfter(before).cursor()) {
+                    assertThat(inOrder(resumed)).containsExactly("n2", "n3");
+                }
             }
         }
     }
