@@ -11,7 +11,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.remote.Shards;
-import io.ostraka.storage.Batch;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
