@@ -11,7 +11,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.EventTargeter;
-import io.ostraka.storage.Batch;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.HashMap;
