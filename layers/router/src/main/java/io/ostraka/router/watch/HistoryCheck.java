@@ -52,32 +52,45 @@ record HistoryCheck(ClusterHistory history, Optional<String> database, Optional<
                 && successor
                         .filter(added -> Long.compareUnsigned(added, entry.time()) <= 0)
                         .isEmpty();
-        List<ClusterHistory.Holders> ofCollection = relevant(history.holders(name.toString()), since);
+        List<ClusterHistory.Holders> all = history.holders(name.toString());
+        List<ClusterHistory.Holders> ofCollection = inForce(all, since);
         if (!isComplete(ofCollection, since) || ofCollection.stream().anyMatch(names)) {
             return false;
         }
-        if (startsBy(ofCollection, since)
-                && ofCollection.stream().noneMatch(entry -> entry.shards().isEmpty())) {
+        if (existsThroughout(ofCollection, since)) {
             return true;
         }
-        // An untracked collection is on the primary shard. A database that was never registered can be on any shard.
-        List<ClusterHistory.Holders> ofDatabase = relevant(history.holders(name.database()), since);
-        return !ofDatabase.isEmpty()
-                && isComplete(ofDatabase, since)
-                && ofDatabase.stream().noneMatch(names);
+        // A drop changes the history first. One of the former holders writes its event later.
+        int previous = all.size() - ofCollection.size() - 1;
+        if (previous >= 0
+                && ofCollection.getFirst().shards().isEmpty()
+                && names.test(all.get(previous))
+                && hasDdl(since)) {
+            return false;
+        }
+        // An untracked collection is on the primary shard. While the database is not registered, it can be on any
+        // shard.
+        List<ClusterHistory.Holders> ofDatabase = inForce(history.holders(name.database()), since);
+        return existsThroughout(ofDatabase, since) && ofDatabase.stream().noneMatch(names);
     }
 
-    /** Returns the entries in force since a time. A drop precedes its event, so the last holders before it also count. */
-    private static List<ClusterHistory.Holders> relevant(List<ClusterHistory.Holders> entries, long since) {
-        int first = 0;
-        for (int i = 0;
-                i < entries.size() && Long.compareUnsigned(entries.get(i).time(), since) <= 0;
-                i++) {
-            if (!entries.get(i).shards().isEmpty()) {
-                first = i;
-            }
-        }
-        return entries.subList(first, entries.size());
+    private boolean hasDdl(long since) {
+        return history.events(since, history.shards().time())
+                .map(events -> events.contains(new PlacementEvent.Ddl()))
+                .orElse(true);
+    }
+
+    /** Returns the entries that are in force at a time or later. */
+    private static List<ClusterHistory.Holders> inForce(List<ClusterHistory.Holders> entries, long since) {
+        int earlier = (int) entries.stream()
+                .filter(entry -> Long.compareUnsigned(entry.time(), since) <= 0)
+                .count();
+        return entries.subList(Math.max(0, earlier - 1), entries.size());
+    }
+
+    private static boolean existsThroughout(List<ClusterHistory.Holders> entries, long since) {
+        return startsBy(entries, since)
+                && entries.stream().noneMatch(entry -> entry.shards().isEmpty());
     }
 
     /** Entries expire oldest first, and not before they have been outdated for the retention time. */

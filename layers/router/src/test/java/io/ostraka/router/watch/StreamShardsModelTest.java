@@ -16,6 +16,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonInt32;
 import org.bson.BsonValue;
@@ -87,7 +88,7 @@ class StreamShardsModelTest {
     /** Tries every write: a shard changes a key only to another one that it owns. */
     private static Set<ShardId> withEvents(ModelCluster.State state, EventCondition condition) {
         if (state.primary().isEmpty()) {
-            return Set.of(state.shards().getFirst().shard());
+            return state.shards().stream().map(PlacementEvent.ShardAdded::shard).collect(Collectors.toSet());
         }
         if (state.owners().isEmpty()) {
             return state.holders();
@@ -147,7 +148,7 @@ class StreamShardsModelTest {
                     cluster.remove(name);
                 }
             } else if (state.primary().isEmpty()) {
-                cluster.setPrimary(present.getFirst());
+                cluster.setPrimary(any.get());
             } else if (action == 8) {
                 cluster.setPrimary(any.get());
             } else if (action == 9 || state.owners().isEmpty()) {

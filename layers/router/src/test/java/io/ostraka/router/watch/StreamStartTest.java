@@ -52,6 +52,18 @@ class StreamStartTest {
             }
             case "quiet database brought by a later shard" -> cluster.adopt(C);
             case "replica set removed" -> cluster.setPrimary(B).remove(A);
+            case "database registered, other shard removed" ->
+                cluster.setPrimary(B).remove(A);
+            case "dropped earlier, former owner removed" -> {
+                cluster.place(B, B, B, B).drop();
+                startHere();
+                cluster.place(A, A, A, A).remove(B);
+            }
+            case "being dropped, former owner removed" -> {
+                cluster.place(B, B, B, B).drop();
+                start = cluster.states.getLast().time() - ModelCluster.SECOND;
+                cluster.remove(B);
+            }
             case "primary moved" -> cluster.setPrimary(B);
             case "sharded, migrated" -> cluster.migrate(0, B).migrate(0, A);
             case "sharded, former owner removed" ->
@@ -98,7 +110,11 @@ class StreamStartTest {
             unknown database                        | ?ab | ?ab
             unknown database, shard removed         | ?a  | lost
             database registered                     | a   | ?ab
+                        database registered, other shard removed | b  | lost
+            dropped earlier, former owner removed   | a   | ?a
+            being dropped, former owner removed     | a   | lost
             database brought by a later shard       | c   | lost
+
             quiet database brought by a later shard | c   | ?ab
             sharded, migrated                       | a   | ab
             sharded, former owner removed           | a   | lost
