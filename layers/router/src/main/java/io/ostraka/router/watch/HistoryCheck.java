@@ -60,12 +60,12 @@ record HistoryCheck(ClusterHistory history, Optional<String> database, Optional<
         if (existsThroughout(ofCollection, since)) {
             return true;
         }
-        // A drop changes the history first. One of the former holders writes its event later.
+        // A drop changes the history first. One of the former holders, whose entry may have expired, writes its event
+        // later.
         int previous = all.size() - ofCollection.size() - 1;
-        if (previous >= 0
-                && ofCollection.getFirst().shards().isEmpty()
-                && names.test(all.get(previous))
-                && hasDdl(since)) {
+        boolean tracked = startsBy(ofCollection, since)
+                && !ofCollection.getFirst().shards().isEmpty();
+        if (!tracked && (previous < 0 || names.test(all.get(previous))) && wasInDdl(since)) {
             return false;
         }
         // An untracked collection is on the primary shard. While the database is not registered, it can be on any
@@ -74,9 +74,13 @@ record HistoryCheck(ClusterHistory history, Optional<String> database, Optional<
         return existsThroughout(ofDatabase, since) && ofDatabase.stream().noneMatch(names);
     }
 
-    private boolean hasDdl(long since) {
-        return history.events(since, history.shards().time())
-                .map(events -> events.contains(new PlacementEvent.Ddl()))
+    /** Whether a drop or rename may have been running at a time. */
+    private boolean wasInDdl(long time) {
+        return history.events(time, history.shards().time())
+                .map(events -> events.stream()
+                        .filter(PlacementEvent.Ddl.class::isInstance)
+                        .limit(1)
+                        .anyMatch(first -> !((PlacementEvent.Ddl) first).starts()))
                 .orElse(true);
     }
 

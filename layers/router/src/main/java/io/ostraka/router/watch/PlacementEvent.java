@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 import org.bson.Document;
@@ -42,8 +43,12 @@ sealed interface PlacementEvent {
     /** The collection's document was written. A new generation can have other owners and another shard key. */
     record CollectionWritten(Generation generation) implements PlacementEvent {}
 
-    /** The collection or its database was dropped, renamed or untracked, or such an operation is running. */
-    record Ddl() implements PlacementEvent {}
+    /**
+     * The collection or its database was dropped, renamed or untracked, or such an operation is running.
+     *
+     * @param starts whether this is the operation's first event
+     */
+    record Ddl(boolean starts) implements PlacementEvent {}
 
     /**
      * Returns the stages that select these events from a stream on {@code config}.
@@ -67,7 +72,7 @@ sealed interface PlacementEvent {
                     .append("documentKey._id.type", StreamPlacement.RENAME)
                     .append("fullDocument.to", name));
         });
-        Document fields = new Document("ns", 1).append("documentKey", 1);
+        Document fields = new Document("ns", 1).append("documentKey", 1).append("operationType", 1);
         for (String field : List.of("_id", "topologyTime", "from", "to", "primary", "lastmodEpoch", "timestamp")) {
             fields.append("fullDocument." + field, 1);
         }
@@ -89,14 +94,15 @@ sealed interface PlacementEvent {
                                 : new ShardRemoved(new ShardId(id.asString().getValue())));
             case "movePlans" -> written.map(plan -> new Migrated(shard(plan, "from"), shard(plan, "to")));
             case "databases" ->
-                Optional.of(written.isPresent() ? new PrimaryShardSet(shard(written.get(), "primary")) : new Ddl());
+                Optional.of(
+                        written.isPresent() ? new PrimaryShardSet(shard(written.get(), "primary")) : new Ddl(false));
             case "collections" ->
-                Optional.of(written.isPresent() ? new CollectionWritten(generation(written.get())) : new Ddl());
+                Optional.of(written.isPresent() ? new CollectionWritten(generation(written.get())) : new Ddl(false));
             default ->
                 collection
                         .filter(namespace -> StreamPlacement.writesEvents(
                                 id.asDocument(), written.map(coordinator -> coordinator.get("to")), namespace))
-                        .map(_ -> new Ddl());
+                        .map(_ -> new Ddl(new BsonString("insert").equals(event.get("operationType"))));
         };
     }
 

@@ -155,12 +155,12 @@ final class ModelCluster implements ClusterHistory {
 
     ModelCluster drop() {
         dropper = Optional.of(owners.getLast());
-        commit(new PlacementEvent.Ddl());
+        commit(new PlacementEvent.Ddl(true));
         owners = List.of();
         record("db.c", owners, next());
-        commit(new PlacementEvent.Ddl());
+        commit(new PlacementEvent.Ddl(false));
         dropper = Optional.empty();
-        return commit(new PlacementEvent.Ddl());
+        return commit(new PlacementEvent.Ddl(false));
     }
 
     State at(long when) {

@@ -13,9 +13,9 @@ import org.junit.jupiter.api.Test;
 class PlacementEventTest {
     @Test
     void onlyARenameFromOrToTheCollectionIsAnEvent() {
-        assertThat(parse(rename("db.c", "db.x"))).contains(new Ddl());
-        assertThat(parse(rename("db.x", "db.c"))).contains(new Ddl());
-        assertThat(parse(endOfRename("db.c"))).contains(new Ddl());
+        assertThat(parse(rename("db.c", "db.x"))).contains(new Ddl(false));
+        assertThat(parse(rename("db.x", "db.c"))).contains(new Ddl(false));
+        assertThat(parse(endOfRename("db.c"))).contains(new Ddl(false));
         assertThat(parse(rename("db.x", "db.y"))).isEmpty();
         assertThat(parse(endOfRename("db.x"))).isEmpty();
         assertThat(parse(rename("other.x", "other.c"))).isEmpty();

@@ -26,7 +26,7 @@ class StreamShardsTest {
             Map.entry(
                     "new generation",
                     new PlacementEvent.CollectionWritten(new Generation(new ObjectId(2, 2), new BsonTimestamp(2, 2)))),
-            Map.entry("DDL", new PlacementEvent.Ddl()),
+            Map.entry("DDL", new PlacementEvent.Ddl(false)),
             Map.entry("its addition", new PlacementEvent.ShardAdded(new ShardId("a"), 1)),
             Map.entry("other addition", new PlacementEvent.ShardAdded(new ShardId("d"), 1)),
             Map.entry("its removal", new PlacementEvent.ShardRemoved(new ShardId("a"))),

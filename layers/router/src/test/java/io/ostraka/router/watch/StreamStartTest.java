@@ -59,10 +59,11 @@ class StreamStartTest {
                 startHere();
                 cluster.place(A, A, A, A).remove(B);
             }
-            case "being dropped, former owner removed" -> {
+            case "being dropped, former owner removed", "being dropped, history expired" -> {
                 cluster.place(B, B, B, B).drop();
                 start = cluster.states.getLast().time() - ModelCluster.SECOND;
                 cluster.remove(B);
+                cluster.expiredThrough = history.endsWith("expired") ? start - 2 : 0;
             }
             case "primary moved" -> cluster.setPrimary(B);
             case "sharded, migrated" -> cluster.migrate(0, B).migrate(0, A);
@@ -110,8 +111,9 @@ class StreamStartTest {
             unknown database                        | ?ab | ?ab
             unknown database, shard removed         | ?a  | lost
             database registered                     | a   | ?ab
-                        database registered, other shard removed | b  | lost
+            database registered, other shard removed| b   | lost
             dropped earlier, former owner removed   | a   | ?a
+            being dropped, history expired          | a   | lost
             being dropped, former owner removed     | a   | lost
             database brought by a later shard       | c   | lost
 

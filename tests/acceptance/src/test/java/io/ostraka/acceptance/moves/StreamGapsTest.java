@@ -143,6 +143,16 @@ class StreamGapsTest {
     }
 
     @Test
+    void aStreamResumesAcrossADropAndTheRemovalOfAShardThatHeldNothing() {
+        BsonDocument token = insertWatched(things, 0);
+        things.drop();
+        removeAndStop("c");
+        try (var stream = things.watch().resumeAfter(token).cursor()) {
+            assertThat(stream.next().getOperationTypeString()).isEqualTo("drop");
+        }
+    }
+
+    @Test
     void aStreamReadsTheConfigServersAfterTheyHaveStoppedBeingAShard() {
         admin.run("{transitionFromDedicatedConfigServer: 1}");
         admin.run("{movePrimary: 'd', to: 'config'}");
