@@ -602,7 +602,9 @@ public final class Operation {
         if (Thread.currentThread().isInterrupted()) {
             throw INTERRUPTED.because("The thread of the operation received an interrupt");
         }
-        slice.used();
+        if (slice.used(this, mark)) {
+            checkNotCanceled();
+        }
     }
 
     /** Throws if the operation was killed or timed out. Never waits, and any thread may call it. */
@@ -618,7 +620,22 @@ public final class Operation {
 
     /** Lets the next long operation run. */
     void releaseCpu() {
-        slice.release();
+        slice.end(this);
+    }
+
+    /** Whether the operation was killed or has missed its deadline. That of a {@code getMore} only ends its wait for data. */
+    boolean isAbandoned() {
+        return mark.reason().isPresent() || (deadline.hasPassed() && !command.equals("getMore"));
+    }
+
+    /** Runs the part of a write that holds document or key locks. It gets a core first, because other writes may wait for it. */
+    public <T> T holdingLocks(Supplier<T> work) {
+        boolean previous = slice.setHoldsLocks(true);
+        try {
+            return work.get();
+        } finally {
+            var _ = slice.setHoldsLocks(previous);
+        }
     }
 
     /** Fixes the time of this operation and its parts, unless it is already fixed. Returns the time in effect. */

@@ -4,6 +4,7 @@ import io.ostraka.core.time.Clock;
 import java.lang.management.ManagementFactory;
 import java.lang.management.ThreadMXBean;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Makes an operation that computes for long take turns with others like it, so that short requests and heartbeats always
@@ -11,10 +12,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TimeSlice {
-    private static final long SLICE_NANOS = 5_000_000;
-
-    /** The operating system preempts a platform thread, so it may compute this long before it queues. */
-    private static final long PLATFORM_GRACE_NANOS = 50_000_000;
+    private static final long SLICE_NANOS = TurnQueue.TURN_NANOS;
 
     /** Steps between clock reads, which cost as much as a short step. */
     private static final int STEPS = 16;
@@ -23,88 +21,119 @@ final class TimeSlice {
     private static final class Shared {
         static final int CORES = Runtime.getRuntime().availableProcessors();
         static final int CARRIERS = Integer.getInteger("jdk.virtualThreadScheduler.parallelism", CORES);
+        static final CpuSlots PLATFORM = new CpuSlots(CORES, 0, Clock.SYSTEM);
 
-        /** A virtual thread that overruns still holds its carrier, so its lease is long. */
-        static final CpuSlots VIRTUAL =
-                new CpuSlots(Math.clamp(CARRIERS - 1L, 1, CORES), 10_000_000_000L, Clock.SYSTEM);
-
-        /** A platform thread looks runnable while it waits for a socket or the disk, so its lease is short. */
-        static final CpuSlots PLATFORM = new CpuSlots(CORES, 4 * SLICE_NANOS, Clock.SYSTEM);
-
-        /** A single carrier must be left idle between turns. */
-        static final long GAP_NANOS = CARRIERS == 1 ? 500_000 : 0;
+        /** One carrier must stay free, and a single one must be idle between turns. A server's own JVM has enough. */
+        static final CpuSlots VIRTUAL = CARRIERS > CORES
+                ? PLATFORM
+                : new CpuSlots(Math.max(1, CARRIERS - 1), CARRIERS == 1 ? 500_000 : 0, Clock.SYSTEM);
 
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 
         private Shared() {}
     }
 
+    /** Until when some workload is overloaded. At other times, a short operation need not look up its own. */
+    private static volatile Deadline overload = new Deadline(Clock.SYSTEM, Clock.SYSTEM.nanos());
+
     private final Clock clock;
+    private final long startNanos;
     private long sliceStart;
     private long lastRead;
     private int stepsLeft = STEPS;
-    private boolean queued;
+    private boolean hasReadClock;
+    private boolean holdsLocks;
 
-    // The platform thread whose CPU time is being measured, and that time at its first and latest slice.
+    /** Null until the operation queues. */
+    private TurnQueue.@Nullable Job job;
+
+    // The platform thread whose CPU time is being measured, and that time at its latest slice.
     private long measuredThread;
-    private long firstCpuNanos;
     private long lastCpuNanos;
 
     TimeSlice(Clock clock, long startNanos) {
         this.clock = clock;
+        this.startNanos = startNanos;
         sliceStart = startNanos;
         lastRead = startNanos;
     }
 
-    /** Counts one step of work, and waits for the next turn if the slice is used up. */
-    void used() {
+    /** Counts one step of work. If the slice is used up, it waits for the next turn and returns true. */
+    boolean used(Operation operation, KillSignal kill) {
         if (--stepsLeft > 0) {
-            return;
+            return false;
         }
         long now = clock.nanos();
         long sinceRead = now - lastRead;
         stepsLeft = sinceRead > SLICE_NANOS / STEPS ? 1 : sinceRead > SLICE_NANOS / 100 ? STEPS : 4 * STEPS;
         lastRead = now;
-        if (now - sliceStart > SLICE_NANOS) {
-            awaitTurn();
-            sliceStart = clock.nanos();
-            lastRead = sliceStart;
+        boolean first = !hasReadClock;
+        hasReadClock = true;
+        if (first && isOverloaded(operation, now)) {
+            // The first slices of a retry storm would use up the cores.
+            awaitTurn(operation, kill);
+        } else if (now - sliceStart > SLICE_NANOS) {
+            endSlice(operation, kill);
+        } else {
+            return false;
         }
+        sliceStart = clock.nanos();
+        lastRead = sliceStart;
+        return true;
     }
 
-    private void awaitTurn() {
+    private boolean isOverloaded(Operation operation, long now) {
+        return now - overload.atNanos() < 0
+                && clock.equals(Clock.SYSTEM)
+                && slots().isOverloaded(Workload.of(operation));
+    }
+
+    private void endSlice(Operation operation, KillSignal kill) {
         boolean virtual = Thread.currentThread().isVirtual();
         if (!clock.equals(Clock.SYSTEM)) {
             if (virtual) {
                 clock.pause(1_000); // A simulation schedules its threads itself.
             }
-        } else if (virtual) {
-            queued = true;
-            Shared.VIRTUAL.awaitTurn(Shared.GAP_NANOS);
-        } else if (isCpuBound()) {
-            queued = true;
-            Shared.PLATFORM.awaitTurn(0);
+        } else if (virtual || isCpuBound()) {
+            awaitTurn(operation, kill);
         } else {
             release();
         }
     }
 
-    private boolean isCpuBound() {
-        long cpu = Shared.THREADS.getCurrentThreadCpuTime();
-        if (measuredThread != Thread.currentThread().threadId()) {
-            measuredThread = Thread.currentThread().threadId();
-            firstCpuNanos = cpu;
+    private void awaitTurn(Operation operation, KillSignal kill) {
+        TurnQueue.Job own = job == null ? new TurnQueue.Job(Workload.of(operation), startNanos) : job;
+        job = own;
+        slots().awaitTurn(own, operation.deadline(), holdsLocks, kill);
+        if (!Thread.currentThread().isVirtual()) {
+            var _ = isCpuBound(); // Starts the measurement of this turn.
         }
-        long inSlice = cpu - lastCpuNanos;
-        lastCpuNanos = cpu;
-        // A thread that mostly waits for the disk or a shard would waste its slot.
-        return cpu - firstCpuNanos > PLATFORM_GRACE_NANOS && inSlice > SLICE_NANOS / 4;
     }
 
-    /** Passes the turn on, before a wait or at the end of the operation. */
+    private static CpuSlots slots() {
+        return Thread.currentThread().isVirtual() ? Shared.VIRTUAL : Shared.PLATFORM;
+    }
+
+    /** A thread that mostly waits for the disk or a shard would waste its slot. The first call only starts measuring. */
+    private boolean isCpuBound() {
+        long cpu = Shared.THREADS.getCurrentThreadCpuTime();
+        boolean bound = measuredThread == Thread.currentThread().threadId() && cpu - lastCpuNanos > SLICE_NANOS / 4;
+        measuredThread = Thread.currentThread().threadId();
+        lastCpuNanos = cpu;
+        return bound;
+    }
+
+    /** Sets whether the operation holds document locks, and returns the previous value. */
+    boolean setHoldsLocks(boolean holds) {
+        boolean previous = holdsLocks;
+        holdsLocks = holds;
+        return previous;
+    }
+
+    /** Passes the turn on before a wait. */
     void release() {
-        if (queued) {
-            (Thread.currentThread().isVirtual() ? Shared.VIRTUAL : Shared.PLATFORM).release();
+        if (job != null) {
+            slots().release();
         }
     }
 
@@ -112,5 +141,18 @@ final class TimeSlice {
     void restart() {
         sliceStart = clock.nanos();
         measuredThread = 0;
+    }
+
+    /** Passes the turn on at the end of an operation. */
+    void end(Operation operation) {
+        TurnQueue.Job own = job;
+        if (own == null) {
+            return;
+        }
+        boolean abandoned = operation.isAbandoned();
+        if (abandoned) {
+            overload = new Deadline(clock, clock.nanos() + TurnQueue.OVERLOAD_NANOS);
+        }
+        slots().ended(own, abandoned);
     }
 }

@@ -605,7 +605,7 @@ public final class CollectionWriter {
 
     /**
      * Checks under the shared lock whether an existing collection needs no change. A request for the exclusive lock would
-     * wait for open transactions, and block all other writers meanwhile.
+     * wait for open transactions, and keep new ones out meanwhile.
      */
     public boolean alreadySatisfies(Namespace namespace, Predicate<CollectionEntry> condition, Operation operation) {
         if (snapshots.catalog().find(namespace).isEmpty()) {

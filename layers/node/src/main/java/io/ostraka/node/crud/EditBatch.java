@@ -44,7 +44,7 @@ import org.jspecify.annotations.Nullable;
 /**
  * Combines the leading statements of a batch into one proposal, so that they share a disk sync. It
  * evaluates them in order on a snapshot that shows their own writes, then locks and validates their documents. It stops
- * before a statement that fails, conflicts, is large or needs another shard; that statement runs alone. Single-use.
+ * before a statement that fails, conflicts, must wait, is large or needs another shard; that statement runs alone. Single-use.
  */
 @NullMarked
 final class EditBatch {
@@ -161,20 +161,10 @@ final class EditBatch {
             if (evaluated.stream().anyMatch(each -> excludesMigrations(collection, each))) {
                 unit.locks().manyDocuments(collection.ident(), unit.primary().nextMany());
             }
-            lock(
-                    collection,
-                    evaluated.stream().flatMap(each -> each.steps().stream()).toList());
-            Snapshot snapshot = unit.snapshot(); // Includes writes that held these locks earlier.
-            Set<RecordId> validated = new HashSet<>();
-            try (UniqueCheck unique = UniqueCheck.of(snapshot, collection)) {
-                for (Evaluated statement : evaluated) {
-                    if (!isValid(snapshot, collection, statement, validated)) {
-                        break;
-                    }
-                    write(unique, outcomes.size(), statement);
-                    outcomes.add(statement.outcome());
-                }
-            }
+            List<Evaluated> locked = evaluated.stream()
+                    .takeWhile(statement -> tryLock(collection, statement))
+                    .toList();
+            var _ = operation.holdingLocks(() -> writeValid(collection, locked, outcomes));
         } catch (CommandException runsAlone) {
             operation.checkAlive();
         }
@@ -345,14 +335,16 @@ final class EditBatch {
         return rows;
     }
 
-    /** Locks the documents in RecordId order, then their new unique keys. */
-    private void lock(CollectionEntry collection, List<Step> steps) {
+    /** Locks a statement's documents and their new unique keys. If one is busy, the statement waits for it alone. */
+    private boolean tryLock(CollectionEntry collection, Evaluated statement) {
         LockSet locks = unit.locks();
-        Map<RecordId, Optional<byte[]>> inOrder = new TreeMap<>();
+        locks.recordKeyPattern(collection.ident(), collection.ownership());
         List<IndexKey> keys = new ArrayList<>();
-        for (Step step : steps) {
-            if (step.id() != null) {
-                inOrder.putIfAbsent(step.id(), step.image().shardKey());
+        for (Step step : statement.steps()) {
+            if (step.id() != null
+                    && !locks.tryDocument(
+                            collection.ident(), step.id(), step.image().shardKey())) {
+                return false;
             }
             for (int i = 0; step.after() != null && i < step.after().keys().size(); i++) {
                 UniqueCheck.toLock(
@@ -363,9 +355,24 @@ final class EditBatch {
                         keys);
             }
         }
-        locks.recordKeyPattern(collection.ident(), collection.ownership());
-        inOrder.forEach((id, shardKey) -> locks.document(collection.ident(), id, shardKey, operation));
-        locks.keys(keys, operation);
+        return locks.tryKeys(keys);
+    }
+
+    /** Adds the leading statements that are still valid, and returns their outcomes. */
+    private List<EditOutcome> writeValid(
+            CollectionEntry collection, List<Evaluated> locked, List<EditOutcome> outcomes) {
+        Snapshot snapshot = unit.snapshot(); // Includes writes that held these locks earlier.
+        Set<RecordId> validated = new HashSet<>();
+        try (UniqueCheck unique = UniqueCheck.of(snapshot, collection)) {
+            for (Evaluated statement : locked) {
+                if (!isValid(snapshot, collection, statement, validated)) {
+                    break;
+                }
+                write(unique, outcomes.size(), statement);
+                outcomes.add(statement.outcome());
+            }
+        }
+        return outcomes;
     }
 
     private boolean isValid(

@@ -29,11 +29,11 @@ import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
 import java.util.NavigableSet;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
@@ -89,6 +89,10 @@ final class EditGroup implements UpdateQueue.Update {
     private final List<Edited> edited = new ArrayList<>();
     private final List<RawDocument> missing = new ArrayList<>();
     private boolean relocated;
+
+    /** Whether several documents are locked, so that their keys are locked one by one, without waiting. */
+    private boolean isBatch;
+
     private int matched;
     private long outputBytes;
     private final ProposalKeys heldKeys = new ProposalKeys();
@@ -127,40 +131,65 @@ final class EditGroup implements UpdateQueue.Update {
     }
 
     /**
-     * Edits documents until their results fill a proposal.
+     * Edits documents until their results fill a proposal, or until another writer holds the next one or its unique key.
      *
-     * @param seen the documents as they were found; a multi-document edit removes those it has processed
+     * @param seen the documents as they were found, in RecordId order; a multi-document edit removes those it has processed
+     * @param alone whether to edit only the first document
+     * @return empty if the first document must run alone, to wait for a unique key
      */
-    Result run(Map<RecordId, RawDocument> seen) {
+    Optional<Result> run(Map<RecordId, RawDocument> seen, boolean alone) {
         if (!edit.frees()) {
             unit.checkDisk();
         }
-        Map<RecordId, RawDocument> inOrder = seen.size() == 1 ? seen : new TreeMap<>(seen);
-        for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
-            Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, each.getValue());
-            if (isBlocked(shardKey)) {
-                return Result.BLOCKED;
-            }
-            Optional<UpdateQueue.Combined> combined = lock(each.getKey(), shardKey);
-            if (combined.isPresent()) {
-                unit.awaitCombined(combined.get(), operation);
-                return result();
-            }
-            if (isBlocked(shardKey)) {
-                return Result.BLOCKED;
-            }
+        Iterator<Map.Entry<RecordId, RawDocument>> found = seen.entrySet().iterator();
+        Map.Entry<RecordId, RawDocument> first = found.next();
+        Optional<byte[]> shardKey = DocumentOwnership.storedKey(collection, first.getValue());
+        if (isBlocked(shardKey)) {
+            return Optional.of(Result.BLOCKED);
         }
+        Optional<UpdateQueue.Combined> combined = lock(first.getKey(), shardKey);
+        if (combined.isPresent()) {
+            unit.awaitCombined(combined.get(), operation);
+            return Optional.of(result());
+        }
+        if (isBlocked(shardKey)) {
+            return Optional.of(Result.BLOCKED);
+        }
+        List<Map.Entry<RecordId, RawDocument>> locked = new ArrayList<>(alone ? 1 : seen.size());
+        locked.add(first);
+        while (!alone && found.hasNext()) {
+            Map.Entry<RecordId, RawDocument> next = found.next();
+            if (!locks.tryDocument(
+                    collection.ident(), next.getKey(), DocumentOwnership.storedKey(collection, next.getValue()))) {
+                break;
+            }
+            locked.add(next);
+        }
+        isBatch = locked.size() > 1;
+        return operation.holdingLocks(() -> editLocked(locked, seen));
+    }
 
+    private Optional<Result> editLocked(
+            List<Map.Entry<RecordId, RawDocument>> locked, Map<RecordId, RawDocument> seen) {
         Snapshot snapshot = unit.snapshot();
-        List<RecordId> processed = new ArrayList<>(inOrder.size());
-        for (Map.Entry<RecordId, RawDocument> each : inOrder.entrySet()) {
+        List<RecordId> processed = new ArrayList<>(locked.size());
+        for (Map.Entry<RecordId, RawDocument> each : locked) {
+            int editedBefore = edited.size();
             if (!evaluate(snapshot, each.getKey(), each.getValue())) {
-                return Result.BLOCKED;
+                return Optional.of(Result.BLOCKED);
+            }
+            if (isBatch && edited.size() > editedBefore && !locks.tryKeys(newUniqueKeys(edited.getLast()))) {
+                edited.removeLast();
+                matched--;
+                break;
             }
             processed.add(each.getKey());
             if (outputBytes >= WriteLimits.PROPOSAL_BYTES || heldKeys.isFull()) {
                 break;
             }
+        }
+        if (processed.isEmpty()) {
+            return Optional.empty();
         }
         if (many) {
             processed.forEach(seen::remove);
@@ -179,7 +208,7 @@ final class EditGroup implements UpdateQueue.Update {
         } else {
             unit.commitWithQueued(collection, edited.getFirst().id, lastAfter.get(), operation);
         }
-        return result();
+        return Optional.of(result());
     }
 
     private Result result() {
@@ -355,7 +384,9 @@ final class EditGroup implements UpdateQueue.Update {
             edited.forEach(each -> add(changes, each));
             return;
         }
-        locks.keys(fresh, operation);
+        if (!isBatch) {
+            locks.keys(fresh, operation);
+        }
         keyChange.ifPresent(change -> change.check(unit.snapshot()));
         try (UniqueCheck unique = UniqueCheck.of(unit.snapshot(), collection)) {
             for (Edited each : edited) {

@@ -441,27 +441,31 @@ public final class Editor {
             StatementRecorder recorded,
             LatestSnapshot snapshot,
             Operation operation) {
-        try (WriteUnit unit = units.begin(snapshot)) {
-            unit.locks().collection(namespace, false, operation);
-            Optional<CollectionEntry> collection = unit.catalog().find(namespace);
-            if (collection.isEmpty() || collection.get().ident() != scanned.ident()) {
-                if (many) {
-                    throw ErrorCode.QUERY_PLAN_KILLED.because(
-                            "Collection %s was dropped or renamed during the write", namespace);
+        Optional<EditGroup.Result> result = Optional.empty();
+        for (boolean alone = false; result.isEmpty(); alone = true) {
+            try (WriteUnit unit = units.begin(snapshot)) {
+                unit.locks().collection(namespace, false, operation);
+                Optional<CollectionEntry> collection = unit.catalog().find(namespace);
+                if (collection.isEmpty() || collection.get().ident() != scanned.ident()) {
+                    if (many) {
+                        throw ErrorCode.QUERY_PLAN_KILLED.because(
+                                "Collection %s was dropped or renamed during the write", namespace);
+                    }
+                    return EditGroup.Result.NOTHING;
                 }
-                return EditGroup.Result.NOTHING;
+                result = new EditGroup(
+                                unit,
+                                checks.guard(),
+                                preparer,
+                                collection.get(),
+                                selection,
+                                edit,
+                                many,
+                                recorded,
+                                operation)
+                        .run(seen, alone);
             }
-            return new EditGroup(
-                            unit,
-                            checks.guard(),
-                            preparer,
-                            collection.get(),
-                            selection,
-                            edit,
-                            many,
-                            recorded,
-                            operation)
-                    .run(seen);
         }
+        return result.get();
     }
 }

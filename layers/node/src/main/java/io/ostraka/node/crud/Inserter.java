@@ -234,11 +234,30 @@ public final class Inserter {
             if (hasRetryKeys(collection)) {
                 unit.locks().manyDocuments(collection.ident(), unit.primary().nextMany());
             }
-            List<RecordId> ids = lockNewRecords(unit, collection, group);
             List<IndexKey> keys = new ArrayList<>();
-            group.forEach(ready -> keys.addAll(UniqueCheck.toLock(ready.keys)));
-            unit.locks().keys(keys, operation);
+            List<RecordId> ids = lock(unit, collection, group, keys);
+            if (ids.size() < group.size()) {
+                restartAt(group.get(ids.size()).index);
+            }
+            return operation.holdingLocks(() -> commit(unit, collection, group.subList(0, ids.size()), ids, keys))
+                            > from
+                    || stopped;
+        }
 
+        /** Makes a document the first of the next group. */
+        private void restartAt(int index) {
+            next = index;
+            errors.removeIf(error -> error.index() >= index);
+            stopped = false;
+        }
+
+        /** Checks and commits locked documents, and returns the index of the next one. */
+        private int commit(
+                WriteUnit unit,
+                CollectionEntry collection,
+                List<Ready> group,
+                List<RecordId> ids,
+                List<IndexKey> keys) {
             ChangeList changes = unit.changes();
             recorded.session().discardResults();
             CollectionEntry now;
@@ -265,7 +284,7 @@ public final class Inserter {
             if (moreToEvict) {
                 CappedEviction.evictAll(units, collection, operation);
             }
-            return next > from || stopped;
+            return next;
         }
 
         /** Adds the documents that pass their checks. It stops at one that must wait, or at an ordered insert's first error. */
@@ -281,9 +300,7 @@ public final class Inserter {
                 // The earlier documents may evict the duplicate from a capped collection.
                 if (blocked
                         || (failed && changes.documents() > 0 && now.capped().isPresent())) {
-                    next = ready.index;
-                    errors.removeIf(error -> error.index() >= ready.index);
-                    stopped = false;
+                    restartAt(ready.index);
                     return;
                 }
                 if (failed && ordered) {
@@ -388,14 +405,23 @@ public final class Inserter {
             }
         }
 
-        private List<RecordId> lockNewRecords(WriteUnit unit, CollectionEntry collection, List<Ready> group) {
+        /** Waits for the keys of the first document, and locks the others until one has a busy key. Collects the locked keys. */
+        private List<RecordId> lock(
+                WriteUnit unit, CollectionEntry collection, List<Ready> group, List<IndexKey> locked) {
             LockSet locks = unit.locks();
             locks.recordKeyPattern(collection.ident(), collection.ownership());
             List<RecordId> ids = new ArrayList<>();
             for (Ready ready : group) {
                 RecordId id = unit.primary().nextRecord(collection, ready.document);
-                locks.document(collection.ident(), id, ready.shardKey, operation);
+                List<IndexKey> keys = UniqueCheck.toLock(ready.keys);
+                if (ids.isEmpty()) {
+                    locks.document(collection.ident(), id, ready.shardKey, operation);
+                    locks.keys(keys, operation);
+                } else if (!locks.tryDocument(collection.ident(), id, ready.shardKey) || !locks.tryKeys(keys)) {
+                    break;
+                }
                 ids.add(id);
+                locked.addAll(keys);
             }
             return ids;
         }

@@ -32,6 +32,7 @@ import java.util.Optional;
 import java.util.PriorityQueue;
 import java.util.Queue;
 import java.util.Set;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -98,7 +99,7 @@ final class IndexLoader {
                             "Index Build: inserting keys from external sorter into index", done, total));
             try (WriteUnit unit = units.begin()) {
                 unit.locks().collection(namespace, false, operation);
-                ChangeList changes = nextBatch(unit);
+                ChangeList changes = operation.holdingLocks(() -> nextBatch(unit));
                 last = !sorted.hasNext() && contended.isEmpty();
                 if (last) {
                     changes.catalog(completion);
@@ -133,19 +134,35 @@ final class IndexLoader {
         if (contended.isEmpty()) {
             takeSorted(collection, index, unit);
         } else {
-            // The queue yields record order, which is the lock order.
-            for (int i = 0; i < WriteLimits.BACKGROUND_DOCUMENTS && hasRoom() && !contended.isEmpty(); i++) {
-                RecordId id = contended.remove();
-                unit.locks().document(collection.ident(), id, Optional.empty(), operation);
-                addCurrent(unit, collection, index, id);
-            }
+            takeContended(collection, index, unit);
         }
-        if (index.isUnique() && index.hasCurrentKeys()) {
+        if (locksKeys(index)) {
             checkUnique(collection, index, unit);
         }
         ChangeList changes = unit.changes();
         batch.forEach(each -> changes.index(collection, each.id(), each.keys()));
         return changes;
+    }
+
+    private static boolean locksKeys(IndexEntry index) {
+        return index.isUnique() && index.hasCurrentKeys();
+    }
+
+    /** Waits for the first deferred document and its keys, and takes the following ones until one is busy. */
+    private void takeContended(CollectionEntry collection, IndexEntry index, WriteUnit unit) {
+        RecordId first = contended.remove();
+        unit.locks().document(collection.ident(), first, Optional.empty(), operation);
+        currentKeys(unit, collection, index, first).ifPresent(keys -> {
+            unit.locks().keys(toLock(keys), operation);
+            add(first, keys);
+        });
+        for (int i = 1; i < WriteLimits.BACKGROUND_DOCUMENTS && hasRoom() && !contended.isEmpty(); i++) {
+            RecordId id = contended.element();
+            if (!tryLock(collection, id, unit) || !tryAdd(id, currentKeys(unit, collection, index, id), unit)) {
+                return;
+            }
+            contended.remove();
+        }
     }
 
     private void takeSorted(CollectionEntry collection, IndexEntry index, WriteUnit unit) {
@@ -158,31 +175,55 @@ final class IndexLoader {
                 continue;
             }
 
-            if (!tryLock(collection, id, unit)) {
+            boolean locked = tryLock(collection, id, unit);
+            boolean changed = locked && watch.hasChanged(id.number());
+            boolean added = locked
+                    && tryAdd(
+                            id,
+                            changed
+                                    ? currentKeys(unit, collection, index, id)
+                                    : Optional.of(new DocumentKeys(index, Set.of(entry.key()), 0)),
+                            unit);
+            if (changed || !added) {
                 superseded.add(id.number());
+            }
+            if (!added) {
                 contended.add(id);
-            } else if (watch.hasChanged(id.number())) {
-                superseded.add(id.number());
-                addCurrent(unit, collection, index, id);
-            } else {
-                add(id, new DocumentKeys(index, Set.of(entry.key()), 0));
             }
         }
     }
 
     private boolean tryLock(CollectionEntry collection, RecordId id, WriteUnit unit) {
-        if (unit.locks().tryDocument(collection.ident(), id, Optional.empty())) {
-            return true;
-        }
-        // The previous batch holds the document if it has another of its keys.
-        awaitInFlight();
-        return unit.locks().tryDocument(collection.ident(), id, Optional.empty());
+        return tryTwice(() -> unit.locks().tryDocument(collection.ident(), id, Optional.empty()));
     }
 
-    private void addCurrent(WriteUnit unit, CollectionEntry collection, IndexEntry index, RecordId id) {
-        unit.snapshot()
+    /** Adds a locked document's keys, unless another writer holds one of them. */
+    private boolean tryAdd(RecordId id, Optional<DocumentKeys> keys, WriteUnit unit) {
+        if (keys.isPresent() && !tryTwice(() -> unit.locks().tryKeys(toLock(keys.get())))) {
+            return false;
+        }
+        keys.ifPresent(present -> add(id, present));
+        return true;
+    }
+
+    private boolean tryTwice(BooleanSupplier lock) {
+        if (lock.getAsBoolean()) {
+            return true;
+        }
+        // The previous batch can hold the document for another of its keys, or the key for another document.
+        awaitInFlight();
+        return lock.getAsBoolean();
+    }
+
+    private static List<IndexKey> toLock(DocumentKeys keys) {
+        return locksKeys(keys.index()) ? UniqueCheck.toLock(List.of(keys)) : List.of();
+    }
+
+    private Optional<DocumentKeys> currentKeys(
+            WriteUnit unit, CollectionEntry collection, IndexEntry index, RecordId id) {
+        return unit.snapshot()
                 .document(collection, id)
-                .ifPresent(document -> add(id, units.indexer().keys(collection, index, document)));
+                .map(document -> units.indexer().keys(collection, index, document));
     }
 
     private void add(RecordId id, DocumentKeys keys) {
@@ -202,7 +243,6 @@ final class IndexLoader {
         if (keys.isEmpty()) {
             return;
         }
-        unit.locks().keys(keys, operation);
         Snapshot snapshot = unit.snapshot();
         try (UniqueCheck check = new UniqueCheck(snapshot, collection)) {
             Set<KeyString> repeated = repeatedKeys(

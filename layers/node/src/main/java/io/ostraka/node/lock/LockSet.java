@@ -2,6 +2,7 @@ package io.ostraka.node.lock;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
+import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
@@ -40,6 +41,8 @@ public final class LockSet implements AutoCloseable {
     private final List<Shared> shared = new ArrayList<>();
     private final List<Runnable> whenClosed = new ArrayList<>();
     private long collectionWaitNanos = Timeouts.LOCK.nanos();
+    private int documents;
+    private boolean mayWaitInBatch;
     private boolean hasKeys;
     private boolean closed;
     private volatile boolean prepared;
@@ -49,7 +52,11 @@ public final class LockSet implements AutoCloseable {
     private static final long LATE_NANOS = 5_000_000;
 
     /** A collection's lock, and how it is held. */
-    record Shared(String name, SharedLock lock, boolean exclusively) {}
+    record Shared(String name, SharedLock lock, SharedLock.Mode mode) {
+        boolean exclusively() {
+            return mode == SharedLock.Mode.EXCLUSIVE;
+        }
+    }
 
     LockSet(LockTables tables) {
         this.tables = tables;
@@ -119,6 +126,12 @@ public final class LockSet implements AutoCloseable {
         TreeSet<Namespace> all = new TreeSet<>(sharing);
         all.addAll(excluding);
         try {
+            // Waiting for one collection's transactions under another's lock would block the writers of that one.
+            if (excluding.size() > 1 && collectionWaitNanos >= Timeouts.LOCK.nanos()) {
+                for (Namespace name : new TreeSet<>(excluding)) {
+                    tables.namespace(name.toString()).awaitTransactions(tables.ended(), operation);
+                }
+            }
             for (Namespace name : all) {
                 boolean exclusively = excluding.contains(name);
                 take(name.toString(), tables::namespace, exclusively, operation);
@@ -167,11 +180,11 @@ public final class LockSet implements AutoCloseable {
      * @throws io.ostraka.core.error.CommandException 24 LockTimeout
      */
     public void collectionLate(Namespace name, boolean exclusively, Operation operation) {
-        SharedLock lock = tables.namespace(name.toString());
-        while (!lock.acquire(exclusively, tables.ended(), operation, LATE_NANOS)) {
-            lock = tables.namespace(name.toString()); // it was not used, and went in this very moment
-        }
-        shared.add(new Shared(name.toString(), lock, exclusively));
+        take(name.toString(), tables::namespace, modeOfTransaction(exclusively), operation, LATE_NANOS);
+    }
+
+    private static SharedLock.Mode modeOfTransaction(boolean exclusively) {
+        return exclusively ? SharedLock.Mode.EXCLUSIVE : SharedLock.Mode.TRANSACTION;
     }
 
     /** Keys of unique indexes nobody has locked, or false at once; those taken before the first that is locked stay. */
@@ -186,22 +199,30 @@ public final class LockSet implements AutoCloseable {
         return true;
     }
 
-    private boolean acquire(SharedLock lock, boolean exclusively, Operation operation) {
-        return collectionWaitNanos < Timeouts.LOCK.nanos()
-                ? lock.acquire(exclusively, tables.ended(), operation, collectionWaitNanos)
-                : lock.acquire(exclusively, tables.ended(), operation);
+    private void take(String name, Function<String, SharedLock> named, boolean exclusively, Operation operation) {
+        take(
+                name,
+                named,
+                exclusively ? SharedLock.Mode.EXCLUSIVE : SharedLock.Mode.WRITE,
+                operation,
+                collectionWaitNanos);
     }
 
-    private void take(String name, Function<String, SharedLock> named, boolean exclusively, Operation operation) {
+    private void take(
+            String name,
+            Function<String, SharedLock> named,
+            SharedLock.Mode mode,
+            Operation operation,
+            long timeoutNanos) {
         SharedLock lock = named.apply(name);
-        while (!acquire(lock, exclusively, operation)) {
-            lock = named.apply(name); // it was not used, and went in this very moment
+        while (!lock.acquire(mode, this, tables.ended(), operation, timeoutNanos)) {
+            lock = named.apply(name); // The lock was idle, and has just been retired.
         }
-        shared.add(new Shared(name, lock, exclusively));
+        shared.add(new Shared(name, lock, mode));
     }
 
     /**
-     * A document. The caller locks several in RecordId order.
+     * Waits for a document. A batch waits only for its first, and uses {@link #tryDocument} for the others.
      *
      * @param shardKey its key where the collection has one; known to those who drain a range from before the lock is held
      */
@@ -209,8 +230,8 @@ public final class LockSet implements AutoCloseable {
         beforeDocumentLock();
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
-        tables.exclusive().acquire(resource, this, tables.ended(), operation);
-        held.add(resource);
+        await(resource, 0, operation);
+        documents++;
     }
 
     /**
@@ -247,16 +268,36 @@ public final class LockSet implements AutoCloseable {
         held.add(resource);
     }
 
-    /** A document nobody waits for, or false at once: for background work. */
+    /** Locks a document if it is free, and otherwise returns false at once. */
     public boolean tryDocument(int collection, RecordId id, Optional<byte[]> shardKey) {
-        beforeDocumentLock();
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
         boolean taken = tables.exclusive().tryAcquire(resource, this);
         if (taken) {
             held.add(resource);
+            documents++;
         }
         return taken;
+    }
+
+    /** Lets this set wait while it holds several documents. Only for locks that no transaction can hold. */
+    public LockSet allowWaitsInBatch() {
+        mayWaitInBatch = true;
+        return this;
+    }
+
+    /** @param maxDocuments how many documents this set may hold during the wait */
+    private void await(Resource resource, int maxDocuments, Operation operation) {
+        if (!tables.exclusive().tryAcquire(resource, this)) {
+            if (CheckedMode.ENABLED) {
+                CheckedMode.that(
+                        mayWaitInBatch || documents <= maxDocuments,
+                        "A write waits for a lock while it holds %d documents",
+                        documents);
+            }
+            tables.exclusive().acquire(resource, this, tables.ended(), operation);
+        }
+        held.add(resource);
     }
 
     private void beforeDocumentLock() {
@@ -311,7 +352,7 @@ public final class LockSet implements AutoCloseable {
     }
 
     /**
-     * Keys of unique indexes, sorted here. All keys of a set are locked in one call.
+     * Waits for the unique keys of one document, in key order. A batch uses {@link #tryKeys} for its other documents.
      *
      * @param keys in any order, twice or not
      */
@@ -331,8 +372,7 @@ public final class LockSet implements AutoCloseable {
     }
 
     private void key(Resource.Key resource, Operation operation) {
-        tables.exclusive().acquire(resource, this, tables.ended(), operation);
-        held.add(resource);
+        await(resource, 1, operation);
     }
 
     /** Marks these as the locks of an open transaction. */
@@ -389,8 +429,9 @@ public final class LockSet implements AutoCloseable {
     /** Takes a collection's lock that nobody has. */
     void retake(String name, boolean exclusively) {
         SharedLock lock = tables.namespace(name);
-        Check.that(lock.tryAcquire(exclusively), "nobody locks a collection before prepared transactions have");
-        shared.add(new Shared(name, lock, exclusively));
+        SharedLock.Mode mode = modeOfTransaction(exclusively);
+        Check.that(lock.tryAcquire(mode, this), "nobody locks a collection before prepared transactions have");
+        shared.add(new Shared(name, lock, mode));
     }
 
     /** Takes something that nobody has. */
@@ -413,7 +454,7 @@ public final class LockSet implements AutoCloseable {
         for (int i = held.size() - 1; i >= 0; i--) {
             tables.exclusive().release(held.get(i), this);
         }
-        shared.forEach(each -> each.lock.release(each.exclusively));
+        shared.forEach(each -> each.lock.release(each.mode, this));
         tables.released();
     }
 }

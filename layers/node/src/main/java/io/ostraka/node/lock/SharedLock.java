@@ -1,137 +1,260 @@
 package io.ostraka.node.lock;
 
-import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
-
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.ArrayDeque;
+import java.util.ArrayList;
 import java.util.Deque;
+import java.util.HashSet;
+import java.util.Iterator;
+import java.util.List;
+import java.util.Set;
 import java.util.concurrent.CompletableFuture;
-import java.util.function.Consumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
- * One collection's lock: shared by its writers, exclusive for DDL. First come first served, so that DDL is not starved
- * by a stream of writers.
+ * One collection's lock: shared by its writers, and exclusive for DDL. Waiters are served in order, with two exceptions while an
+ * exclusive waiter has to wait for transactions anyway. Plain writes pass it. New transactions pass it between its attempts.
+ * Thread-safe.
  */
+@NullMarked
 final class SharedLock {
-    private record Waiter(boolean exclusive, CompletableFuture<Void> granted) {}
+    /** How long the first attempt of a DDL operation keeps new transactions out. */
+    static final long FIRST_ATTEMPT_NANOS = 100_000_000;
+
+    enum Mode {
+        /** A write outside a transaction, which holds the lock for one commit. */
+        WRITE,
+        TRANSACTION,
+        EXCLUSIVE
+    }
+
+    /** The transactions that held the lock at one time, until they have ended. */
+    private record Holders(Set<LockSet> remaining, CompletableFuture<Void> ended) {}
+
+    private static final class Waiter {
+        final Mode mode;
+        final LockSet set;
+        final CompletableFuture<Void> granted = new CompletableFuture<>();
+
+        /** The transactions that outlasted this waiter's last attempt. */
+        @Nullable
+        Holders awaited;
+
+        Waiter(Mode mode, LockSet set) {
+            this.mode = mode;
+            this.set = set;
+        }
+
+        boolean isBetweenAttempts() {
+            return awaited != null && !awaited.remaining().isEmpty();
+        }
+    }
 
     private final Deque<Waiter> waiters = new ArrayDeque<>();
-    private int sharers;
+    private final Set<LockSet> transactions = new HashSet<>();
+    private final List<Holders> watched = new ArrayList<>();
+    private int writes;
     private boolean exclusive;
     private boolean retired;
 
-    /** Takes it at once, or says false. */
-    synchronized boolean tryAcquire(boolean wantExclusive) {
-        boolean free = !retired && waiters.isEmpty() && isFree(wantExclusive);
+    /** It outlives a waiter that gives up, so that a DDL operation with a time limit succeeds when it is retried. */
+    private volatile long attemptNanos = FIRST_ATTEMPT_NANOS;
+
+    synchronized boolean tryAcquire(Mode mode, LockSet set) {
+        boolean free = !retired && waiters.isEmpty() && isFree(mode);
         if (free) {
-            take(wantExclusive);
+            take(mode, set);
         }
         return free;
     }
 
-    /** Waits for it. @return false at once if it was retired: another one has its name by now */
-    boolean acquire(boolean wantExclusive, CompletableFuture<Void> over, Operation operation) {
-        return acquire(
-                wantExclusive,
-                over,
-                future -> operation
-                        .examined()
-                        .waitForLock(() -> operation.await(future, Timeouts.LOCK.nanos(), LockTables::tooLong)));
-    }
-
-    /** The same, at most so long. */
-    boolean acquire(boolean wantExclusive, CompletableFuture<Void> over, Operation operation, long nanosAtMost) {
-        return acquire(
-                wantExclusive,
-                over,
-                future -> operation
-                        .examined()
-                        .waitForLock(() -> operation.await(
-                                future,
-                                nanosAtMost,
-                                () -> LOCK_TIMEOUT.because(
-                                        "Unable to acquire the collection lock within %d ms: a DDL operation holds it",
-                                        nanosAtMost / 1_000_000))));
-    }
-
-    private boolean acquire(
-            boolean wantExclusive, CompletableFuture<Void> over, Consumer<CompletableFuture<Object>> waiting) {
-        Waiter waiter;
+    /**
+     * Waits for the lock, or throws LockTimeout. Returns false at once if it was retired, so that another lock has its name.
+     *
+     * @param over completed when the leadership ends
+     */
+    boolean acquire(Mode mode, LockSet set, CompletableFuture<Void> over, Operation operation, long timeoutNanos) {
+        if (tryAcquire(mode, set)) {
+            return true;
+        }
+        Waiter waiter = new Waiter(mode, set);
         synchronized (this) {
             if (retired) {
                 return false;
             }
-            if (waiters.isEmpty() && isFree(wantExclusive)) {
-                take(wantExclusive);
-                return true;
-            }
-            waiter = new Waiter(wantExclusive, new CompletableFuture<>());
             waiters.add(waiter);
+            grant();
         }
         boolean granted = false;
         try {
-            waiting.accept(CompletableFuture.anyOf(waiter.granted, over));
+            CompletableFuture<Object> done = CompletableFuture.anyOf(waiter.granted, over);
+            var _ = operation
+                    .examined()
+                    .waitForLock(() -> mode == Mode.EXCLUSIVE && timeoutNanos >= Timeouts.LOCK.nanos()
+                            ? awaitInAttempts(waiter, done, operation)
+                            : operation.await(done, timeoutNanos, () -> timeout(timeoutNanos)));
             granted = waiter.granted.isDone();
             if (!granted) {
                 throw LockTables.over();
             }
+            return true;
         } finally {
             if (!granted) {
                 withdraw(waiter);
-                // Nobody waits any more: or what was tied to the end of the leadership would stay until then.
-                boolean unused = waiter.granted.complete(null);
+                // This removes the callback from the leadership's future.
+                waiter.granted.complete(null);
             }
         }
-        return true;
     }
 
-    /** Ends its use if nobody holds it or waits for it. @return whether that was so */
+    private static CommandException timeout(long nanos) {
+        return nanos >= Timeouts.LOCK.nanos()
+                ? LockTables.tooLong()
+                : ErrorCode.LOCK_TIMEOUT.because(
+                        "Unable to acquire the collection lock within %d ms: a DDL operation holds it",
+                        nanos / 1_000_000);
+    }
+
+    /** After a failed attempt, waits for the transactions that outlasted it. The next attempt is twice as long as they took. */
+    private Object awaitInAttempts(Waiter waiter, CompletableFuture<Object> done, Operation operation) {
+        Clock clock = operation.deadline().clock();
+        long left = Timeouts.LOCK.nanos();
+        for (long attempt = attemptNanos; !operation.waitFor(done, Math.min(attempt, left)); ) {
+            left -= attempt;
+            if (left <= 0) {
+                throw LockTables.tooLong();
+            }
+            long start = clock.nanos();
+            Holders holders = pause(waiter);
+            try {
+                awaitEnd(holders, done, operation);
+            } finally {
+                attempt = Math.min(Timeouts.LOCK.nanos(), 2 * (attempt + clock.nanos() - start));
+                remember(waiter, attempt);
+            }
+        }
+        return done.join();
+    }
+
+    private synchronized Holders pause(Waiter waiter) {
+        Holders holders = watchTransactions();
+        waiter.awaited = holders;
+        grant();
+        return holders;
+    }
+
+    private synchronized void remember(Waiter waiter, long attempt) {
+        if (!waiter.granted.isDone() && !transactions.isEmpty()) {
+            attemptNanos = attempt;
+        }
+    }
+
+    /** Waits until the transactions that now hold the lock have ended. It delays nobody else. */
+    void awaitTransactions(CompletableFuture<Void> over, Operation operation) {
+        var _ = operation.examined().waitForLock(() -> {
+            awaitEnd(watchTransactions(), over, operation);
+            return true;
+        });
+    }
+
+    private synchronized Holders watchTransactions() {
+        Holders holders = new Holders(new HashSet<>(transactions), new CompletableFuture<>());
+        if (transactions.isEmpty()) {
+            holders.ended().complete(null);
+        }
+        watched.add(holders);
+        return holders;
+    }
+
+    private void awaitEnd(Holders holders, CompletableFuture<?> unless, Operation operation) {
+        try {
+            var _ = operation.await(
+                    CompletableFuture.anyOf(holders.ended(), unless), Timeouts.LOCK.nanos(), LockTables::tooLong);
+        } finally {
+            synchronized (this) {
+                watched.remove(holders);
+            }
+            holders.ended().complete(null);
+        }
+    }
+
+    /** Ends the use of this lock if nobody holds or awaits it, and returns whether it has ended. */
     synchronized boolean retire() {
-        retired |= !exclusive && sharers == 0 && waiters.isEmpty();
+        retired |= isFree(Mode.EXCLUSIVE) && waiters.isEmpty();
         return retired;
     }
 
     private synchronized void withdraw(Waiter waiter) {
         if (waiters.remove(waiter)) {
-            handOver();
+            grant();
         } else {
-            release(waiter.exclusive);
+            release(waiter.mode, waiter.set);
         }
     }
 
     synchronized LockTables.Use use(String name) {
-        int alone = (int) waiters.stream().filter(Waiter::exclusive).count();
-        return new LockTables.Use(name, sharers, exclusive, waiters.size() - alone, alone);
+        int alone = (int)
+                waiters.stream().filter(waiter -> waiter.mode == Mode.EXCLUSIVE).count();
+        return new LockTables.Use(name, writes + transactions.size(), exclusive, waiters.size() - alone, alone);
     }
 
-    private boolean isFree(boolean forExclusive) {
-        return !exclusive && (!forExclusive || sharers == 0);
+    private boolean isFree(Mode mode) {
+        return !exclusive && (mode != Mode.EXCLUSIVE || (writes == 0 && transactions.isEmpty()));
     }
 
-    private void take(boolean asExclusive) {
-        if (asExclusive) {
-            exclusive = true;
-        } else {
-            sharers++;
+    private void take(Mode mode, LockSet set) {
+        switch (mode) {
+            case WRITE -> writes++;
+            case TRANSACTION -> transactions.add(set);
+            case EXCLUSIVE -> {
+                exclusive = true;
+                attemptNanos = FIRST_ATTEMPT_NANOS;
+            }
         }
     }
 
-    synchronized void release(boolean asExclusive) {
-        if (asExclusive) {
-            exclusive = false;
-        } else {
-            sharers--;
+    synchronized void release(Mode mode, LockSet set) {
+        switch (mode) {
+            case WRITE -> writes--;
+            case TRANSACTION -> {
+                transactions.remove(set);
+                for (Holders holders : watched) {
+                    if (holders.remaining().remove(set) && holders.remaining().isEmpty()) {
+                        holders.ended().complete(null);
+                    }
+                }
+            }
+            case EXCLUSIVE -> exclusive = false;
         }
-        handOver();
+        grant();
     }
 
-    private void handOver() {
-        while (!waiters.isEmpty() && isFree(waiters.peek().exclusive)) {
-            Waiter next = waiters.poll();
-            take(next.exclusive);
-            // False if its operation has just given up: then withdraw gives back what was taken for it.
-            boolean unused = next.granted.complete(null);
+    private void grant() {
+        boolean behindDdl = false;
+        boolean behindAttempt = false;
+        for (Iterator<Waiter> queue = waiters.iterator(); queue.hasNext() && !exclusive; ) {
+            Waiter waiter = queue.next();
+            boolean admitted = switch (waiter.mode) {
+                case WRITE -> !behindDdl || !transactions.isEmpty();
+                case TRANSACTION -> !behindAttempt;
+                case EXCLUSIVE -> !behindDdl && isFree(Mode.EXCLUSIVE);
+            };
+            if (admitted) {
+                queue.remove();
+                take(waiter.mode, waiter.set);
+                // A waiter that has just given up releases the lock in withdraw.
+                waiter.granted.complete(null);
+            } else if (transactions.isEmpty()) {
+                return;
+            } else if (waiter.mode == Mode.EXCLUSIVE) {
+                behindDdl = true;
+                behindAttempt |= !waiter.isBetweenAttempts();
+            }
         }
     }
 }

@@ -371,6 +371,7 @@ public final class MigrationWriter {
 
         void lock(LockSet locks, Operation operation) {
             // The migration is the only writer; the locks let a range drain wait for it.
+            locks.allowWaitsInBatch();
             touched.stream()
                     .sorted()
                     .distinct()

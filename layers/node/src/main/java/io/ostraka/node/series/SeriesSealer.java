@@ -96,7 +96,7 @@ public final class SeriesSealer {
 
     /** Takes a lock that is held until the proposal's outcome is known. Other writers continue. */
     private static void excludeOtherSeals(CollectionEntry series, LockSet locks, Operation operation) {
-        locks.keys(List.of(new IndexKey(series.ident(), new byte[0])), operation);
+        locks.allowWaitsInBatch().keys(List.of(new IndexKey(series.ident(), new byte[0])), operation);
     }
 
     /** Returns the number of rows that the pass has left loose. */
