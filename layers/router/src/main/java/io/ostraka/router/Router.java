@@ -209,6 +209,8 @@ public final class Router implements AutoCloseable {
         if (parts.testCommands()) {
             commands.add(failPoints.command());
         }
+        Admission admission = Admission.standard();
+        services.gather().admission().yieldWhen(admission::isFull);
         dispatcher = new Dispatcher(
                 CommandTable.of(RoutedStatement.wrap(
                                 services.gather().transactions(),
@@ -223,7 +225,7 @@ public final class Router implements AutoCloseable {
                 parts.clock(),
                 operations,
                 parts.slow(),
-                Admission.standard(),
+                admission,
                 sessions,
                 concerns);
         dispatcher.obey(settings);

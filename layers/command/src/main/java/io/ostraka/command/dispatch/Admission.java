@@ -27,9 +27,7 @@ public final class Admission {
 
     private record Limits(Semaphore started, RunPermits working) {
         static Limits of(int working) {
-            long fitting = HeapShare.STARTED_REQUESTS.bytes() / HEAP_BYTES_PER_REQUEST;
-            return new Limits(
-                    new Semaphore(Math.clamp(fitting, working, Integer.MAX_VALUE), true), new RunPermits(working));
+            return new Limits(new Semaphore(Math.max(maxStarted(), working), true), new RunPermits(working));
         }
     }
 
@@ -44,6 +42,16 @@ public final class Admission {
     /** Lets 1,000 client requests and 10,000 internal requests work at once. */
     public static Admission standard() {
         return new Admission(1_000, 10_000);
+    }
+
+    /** The number of started requests that fit into the heap. */
+    public static int maxStarted() {
+        return Math.clamp(HeapShare.STARTED_REQUESTS.bytes() / HEAP_BYTES_PER_REQUEST, 1, Integer.MAX_VALUE);
+    }
+
+    /** Whether a client's request cannot start, because too many have started. */
+    public boolean isFull() {
+        return clients.started.hasQueuedThreads();
     }
 
     <T> T run(CommandRequirements.Kind kind, Operation operation, Supplier<T> command) {

@@ -94,6 +94,10 @@ public final class MemoryAccount implements AutoCloseable {
         return held[use.ordinal()];
     }
 
+    public long grantedBytes() {
+        return grant.bytes();
+    }
+
     /** Whether this account holds memory while others await admission. */
     public boolean isContended() {
         return grant.bytes() > 0 && pool.hasWaiters();
@@ -262,6 +266,10 @@ public final class MemoryAccount implements AutoCloseable {
             refusal = new Refusal(use, size);
         }
         return granted;
+    }
+
+    synchronized void reduce(MemoryUse use, long bytes) {
+        var _ = set(use, Math.min(bytes, held(use)), false);
     }
 
     /** Returns an overload error if the bytes could fit later, and otherwise one that a retry will not cure. */

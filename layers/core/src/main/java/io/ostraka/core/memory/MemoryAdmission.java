@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Takes one request through the pool's queue, which is the only place where it waits for memory: before its message is read,
- * before it is parsed, and after a refusal that came before any effect. Used by the request's own thread.
+ * before it is parsed, after a refusal that came before any effect, and after it has waited unsent. Used by the request's own thread.
  */
 @NullMarked
 public final class MemoryAdmission {
@@ -108,6 +108,30 @@ public final class MemoryAdmission {
         } finally {
             var _ = account.repeatableWhile(enclosing);
         }
+    }
+
+    /** The size of the request's message, or 0 if that is exempt. */
+    public long messageBytes() {
+        return messageBytes;
+    }
+
+    /**
+     * Gives up the room for encoding and sending the message during a wait, and then queues for it ahead of new requests.
+     *
+     * @param copiedBytes the parts of the message that have been copied
+     */
+    public void whileUnsent(long copiedBytes, Runnable wait, Clock clock, Waiter waiter) {
+        if (messageBytes == 0) {
+            wait.run();
+            return;
+        }
+        account.reduce(messageUse, messageBytes + copiedBytes);
+        wait.run();
+        await(
+                messageUse,
+                account.enter(account.ceiling().urgent(), messageUse, MemoryAccount.COPIES * messageBytes),
+                clock,
+                waiter);
     }
 
     private void await(MemoryUse use, long size, Clock clock, Waiter waiter) {

@@ -16,8 +16,8 @@ public enum Timeouts {
             "`TemporarilyUnavailable`, `ExceededMemoryLimit` or `ExceededTimeLimit`, respectively"),
     STALLED_ADMISSION(
             Period.TEN_SECONDS,
-            "Memory, while the queued messages keep others from being read",
-            "`ExceededMemoryLimit`"),
+            "Memory, while the queued messages keep others from being read; a shard that answers nothing, while other requests need the router's resources",
+            "`ExceededMemoryLimit` or `TemporarilyUnavailable`, respectively"),
     FLOW_CONTROL(
             Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),
     LOCK(

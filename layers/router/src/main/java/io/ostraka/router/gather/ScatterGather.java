@@ -3,6 +3,7 @@ package io.ostraka.router.gather;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.router.target.BroadcastMonitor;
@@ -11,6 +12,9 @@ import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.replicaset.ReadRouting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.concurrent.Callable;
+import java.util.function.IntFunction;
+import java.util.stream.IntStream;
 
 /** Sends one request to each shard, all at once, and waits for all answers. */
 public final class ScatterGather {
@@ -20,11 +24,14 @@ public final class ScatterGather {
     private final Threads threads;
     private final RoutedTransactions transactions;
     private final ReadTimes times;
+    private final ShardAdmission admission;
     private final ReadRouting readRouting = new ReadRouting();
     private final TargetCounters targets = new TargetCounters();
     private final BroadcastMonitor broadcasts = new BroadcastMonitor();
 
-    public ScatterGather(Shards shards, Threads threads, RoutedTransactions transactions, ReadTimes times) {
+    public ScatterGather(
+            Shards shards, Threads threads, RoutedTransactions transactions, ReadTimes times, Clock clock) {
+        admission = new ShardAdmission(clock);
         this.transactions = transactions;
         this.times = times;
         this.shards = shards;
@@ -33,6 +40,10 @@ public final class ScatterGather {
 
     public ReadTimes times() {
         return times;
+    }
+
+    public ShardAdmission admission() {
+        return admission;
     }
 
     public ReadRouting readRouting() {
@@ -55,9 +66,15 @@ public final class ScatterGather {
     /** The answers in the order of the requests; errors are answers too. */
     public List<ShardAnswer> ask(String database, List<ShardRequest> asked, Operation operation) {
         times.checkReadConcern(operation);
-        if (!operation.isInTransaction()) {
-            return send(database, times.forCausalRead(asked, operation), operation);
+        try (ShardAdmission.Places places = admission.await(database, asked, shards.cachedCount() > 1, operation)) {
+            return operation.isInTransaction()
+                    ? askInTransaction(database, asked, places, operation)
+                    : send(database, times.forCausalRead(asked, operation), places, operation);
         }
+    }
+
+    private List<ShardAnswer> askInTransaction(
+            String database, List<ShardRequest> asked, ShardAdmission.Places places, Operation operation) {
         RoutedTransaction transaction = transactions.get(operation);
         transaction.chooseTime(asked.size(), times::next);
         List<ShardRequest> statements = asked.stream()
@@ -67,7 +84,7 @@ public final class ScatterGather {
                         request.sequences(),
                         false))
                 .toList();
-        List<ShardAnswer> answers = send(database, statements, operation);
+        List<ShardAnswer> answers = send(database, statements, places, operation);
         for (int i = 0; i < answers.size(); i++) {
             switch (answers.get(i)) {
                 case ShardAnswer.Done done ->
@@ -84,9 +101,11 @@ public final class ScatterGather {
      * Sends small requests from the calling thread, which also reads the replies if all arrive promptly. That saves four
      * thread wake-ups per shard. Slow and failed requests continue on threads of their own, so that they retry in parallel.
      */
-    private List<ShardAnswer> send(String database, List<ShardRequest> requests, Operation operation) {
+    private List<ShardAnswer> send(
+            String database, List<ShardRequest> requests, ShardAdmission.Places places, Operation operation) {
         if (requests.size() == 1) {
-            return List.of(new ShardCall(shards, readRouting, database, requests.getFirst(), operation).call());
+            return List.of(places.finished(
+                    0, new ShardCall(shards, readRouting, database, requests.getFirst(), operation).call()));
         }
         List<ShardCall> calls = new ArrayList<>(requests.size());
         try {
@@ -99,7 +118,13 @@ public final class ScatterGather {
             for (int i = 0; prompt && i < calls.size(); i++) {
                 prompt = !wait.hasPassed() && calls.get(i).succeedsWithin(wait.nanosLeft());
             }
-            return prompt ? calls.stream().map(ShardCall::call).toList() : threads.all(List.copyOf(calls));
+            IntFunction<ShardAnswer> finish =
+                    index -> places.finished(index, calls.get(index).call());
+            IntStream indexes = IntStream.range(0, calls.size());
+            return prompt
+                    ? indexes.mapToObj(finish).toList()
+                    : threads.all(indexes.<Callable<ShardAnswer>>mapToObj(index -> () -> finish.apply(index))
+                            .toList());
         } finally {
             calls.forEach(ShardCall::close);
         }

@@ -211,6 +211,10 @@ public final class Shards {
         }
     }
 
+    public int cachedCount() {
+        return known.size();
+    }
+
     /** Returns the cached shards without contacting the config servers. */
     public List<ShardId> cached() {
         return List.copyOf(known.keySet());

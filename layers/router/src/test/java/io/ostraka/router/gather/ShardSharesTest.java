@@ -1,0 +1,132 @@
+package io.ostraka.router.gather;
+
+import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.catchThrowableOfType;
+
+import io.ostraka.command.dispatch.Admission;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.User;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.concurrent.CompletableFuture;
+import java.util.stream.IntStream;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class ShardSharesTest {
+    private static final ShardShares.Lane STUCK = new ShardShares.Lane(new ShardId("stuck"), true, true);
+    private static final ShardShares.Lane HEALTHY = new ShardShares.Lane(new ShardId("healthy"), true, true);
+
+    /** Advances only while an operation waits. */
+    private final Clock clock = new Clock() {
+        private long now;
+
+        @Override
+        public long wallMillis() {
+            return now / 1_000_000;
+        }
+
+        @Override
+        public long nanos() {
+            return now;
+        }
+
+        @Override
+        public boolean await(CompletableFuture<?> future, long nanos) {
+            pause(future.isDone() ? 0 : nanos);
+            return future.isDone();
+        }
+
+        @Override
+        public void pause(long nanos) {
+            now += nanos;
+        }
+    };
+
+    private final ShardShares shares = new ShardShares(3, 100, clock);
+
+    private ShardShares.Ticket enter(long bytes, ShardShares.Lane... lanes) {
+        return shares.enter(List.of(lanes), bytes, true);
+    }
+
+    @Test
+    void requestsBeyondAShareWaitInOrderWhateverTheirSize() {
+        ShardShares.Ticket first = enter(100, STUCK);
+        ShardShares.Ticket large = enter(500, STUCK);
+        ShardShares.Ticket left = enter(1, STUCK);
+        ShardShares.Ticket small = enter(1, STUCK);
+        shares.close(left);
+        assertThat(enter(100, HEALTHY).admitted).isDone();
+
+        shares.close(first);
+        assertThat(large.admitted).isDone();
+        assertThat(small.admitted).isNotDone();
+        shares.close(large);
+        assertThat(small.admitted).isDone();
+        assertThat(left.admitted).isNotDone();
+    }
+
+    @Test
+    void aBroadcastHoldsOnlyTheShareOfTheShardsThatHaveNotAnswered() {
+        for (int i = 0; i < 3; i++) {
+            shares.finished(enter(1, HEALTHY, STUCK), HEALTHY, true);
+        }
+        IntStream.range(0, 10)
+                .forEach(_ -> assertThat(enter(1, HEALTHY, STUCK).admitted).isNotDone());
+        assertThat(enter(1, HEALTHY).admitted).isDone();
+        assertThat(shares.enter(List.of(STUCK), 1, false).admitted)
+                .as("a statement of a transaction")
+                .isDone();
+    }
+
+    @Test
+    void aShardIsStalledOnlyWhileItAnswersNothing() {
+        ShardShares.Ticket answered = enter(50, STUCK);
+        ShardShares.Ticket timedOut = enter(50, STUCK);
+        IntStream.range(0, 2).forEach(_ -> enter(50, STUCK));
+        ShardShares.Ticket last = enter(50, STUCK);
+        clock.pause(10);
+        shares.finished(timedOut, STUCK, false);
+        assertThat(shares.stalledShard(last, 10)).contains(STUCK.shard());
+        shares.finished(answered, STUCK, true);
+        assertThat(shares.stalledShard(last, 10)).isEmpty();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"true, 1, TEMPORARILY_UNAVAILABLE", "false, 1, MAX_TIME_MS_EXPIRED", "true, 2, MAX_TIME_MS_EXPIRED"})
+    void aWriteMakesRoomOnlyIfThatIsNeededAndItHasHadNoEffect(boolean scarce, int rounds, ErrorCode code) {
+        ShardAdmission admission = new ShardAdmission(clock);
+        admission.yieldWhen(() -> scarce);
+        List<ShardRequest> write = List.of(new ShardRequest(STUCK.shard(), RawDocument.EMPTY, Map.of(), false));
+        Operation operation = new Operation(
+                1,
+                new Client(1, "host", Optional.empty(), User.CLUSTER, false),
+                "insert",
+                RawDocument.EMPTY,
+                Operation.Options.of("d"),
+                Deadline.in(clock, 60_000),
+                0);
+        IntStream.range(0, Admission.maxStarted() / 3).forEach(_ -> admission.await("d", write, true, operation));
+        IntStream.range(0, rounds).forEach(_ -> operation.proposes());
+
+        CommandException error =
+                catchThrowableOfType(CommandException.class, () -> admission.await("d", write, true, operation));
+
+        assertThat(error.code()).isEqualTo(code);
+        assertThat(clock.nanos()).isGreaterThanOrEqualTo(Timeouts.STALLED_ADMISSION.nanos());
+        assertThat(operation.isRepeatable()).isEqualTo(rounds == 1);
+        if (code == ErrorCode.TEMPORARILY_UNAVAILABLE) {
+            assertThat(error).hasMessageContaining("Shard 'stuck'").matches(CommandException::isOverload);
+        }
+    }
+}
