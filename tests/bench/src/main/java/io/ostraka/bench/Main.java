@@ -2,6 +2,7 @@ package io.ostraka.bench;
 
 import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.compare.HeadlineBench;
+import io.ostraka.bench.compare.OutagesBench;
 import io.ostraka.bench.floor.RocksFloor;
 import io.ostraka.bench.lab.LabBench;
 import io.ostraka.bench.load.LoadCommand;
@@ -40,7 +41,7 @@ public final class Main {
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
                    ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
-                   ostraka bench contention DIR [SHAPE]  point reads during 50 CPU-bound queries, beside MongoDB
+                   ostraka bench outages DIR [SEED ...]  a bystander during five kinds of overload, beside MongoDB or another release
                    ostraka bench scripts DIR [SHAPE [ORDERS [PATTERN]]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
@@ -98,7 +99,8 @@ public final class Main {
             case "routing-memory" -> RoutingMemory.run();
             case "transactions" -> TransactionBench.run(Arrays.asList(rest));
             case "security" -> SecurityBench.run(Arrays.stream(rest).findFirst().map(Path::of));
-            case "compare", "concurrent", "contention", "rebalance", "generated", "standard", "scripts" ->
+            case "outages" -> OutagesBench.run(Arrays.asList(rest));
+            case "compare", "concurrent", "rebalance", "generated", "standard", "scripts" ->
                 CompareCommand.run(what, Arrays.asList(rest));
             case "backup-s3" -> BackupBench.runS3(Arrays.asList(rest));
             case "backup" -> BackupBench.run(Arrays.asList(rest));

@@ -52,7 +52,7 @@ public final class CompareCommand {
                                                         .map(Long::valueOf)
                                                         .toList()
                                                 : GeneratedComparison.freshSeeds());
-                    case "contention" -> ContentionComparison.run(ours, theirs, size);
+
                     case "scripts" ->
                         new Comparison(ours, theirs)
                                 .runScripts(

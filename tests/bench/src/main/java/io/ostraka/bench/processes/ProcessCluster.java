@@ -10,6 +10,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
@@ -42,16 +43,21 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts the processes and returns a client of the router. */
     public MongoClient start(int shards, int members, String... shardOptions) throws IOException {
+        return start(Collections.nCopies(shards, members), shardOptions);
+    }
+
+    /** Starts a cluster whose shards have these numbers of members. */
+    public MongoClient start(List<Integer> members, String... shardOptions) throws IOException {
         String config = startReplicaSet("cfg", 1, List.of("--configsvr"));
         shardMembers.clear();
         MongoClient router = connect(spawn("mongos", List.of("--configdb", config)) + "/?");
-        for (int i = 0; i < shards; i++) {
+        for (int i = 0; i < members.size(); i++) {
             admin(
                     router,
                     "{addShard: '"
                             + startReplicaSet(
                                     "shard" + i,
-                                    members,
+                                    members.get(i),
                                     Stream.concat(Stream.of("--shardsvr"), Stream.of(shardOptions))
                                             .toList())
                             + "'}");
