@@ -16,8 +16,13 @@ public enum Timeouts {
             "`TemporarilyUnavailable`, `ExceededMemoryLimit` or `ExceededTimeLimit`, respectively"),
     STALLED_ADMISSION(
             Period.TEN_SECONDS,
-            "Memory, while the queued messages keep others from being read; a shard that answers nothing, while other requests need the router's resources",
-            "`ExceededMemoryLimit` or `TemporarilyUnavailable`, respectively"),
+            "Memory, while the queued messages keep others from being read",
+            "`ExceededMemoryLimit`"),
+    /** Longer than an ordinary failover. */
+    STALLED_SHARD(
+            Period.TEN_SECONDS,
+            "A shard that answers nothing, while other requests need the router's resources",
+            "`TemporarilyUnavailable`; the request was not sent"),
     FLOW_CONTROL(
             Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),
     LOCK(

@@ -126,11 +126,8 @@ public final class LockSet implements AutoCloseable {
         TreeSet<Namespace> all = new TreeSet<>(sharing);
         all.addAll(excluding);
         try {
-            // Waiting for one collection's transactions under another's lock would block the writers of that one.
-            if (excluding.size() > 1 && collectionWaitNanos >= Timeouts.LOCK.nanos()) {
-                for (Namespace name : new TreeSet<>(excluding)) {
-                    tables.namespace(name.toString()).awaitTransactions(tables.ended(), operation);
-                }
+            if (excluding.size() > 1) {
+                excludeTransactions(new TreeSet<>(excluding), operation);
             }
             for (Namespace name : all) {
                 boolean exclusively = excluding.contains(name);
@@ -141,6 +138,15 @@ public final class LockSet implements AutoCloseable {
             close();
             throw e;
         }
+    }
+
+    /** Waiting for one collection's transactions under another's exclusive lock would block the writers of that one. */
+    private void excludeTransactions(Collection<Namespace> names, Operation operation) {
+        if (SharedLock.isPatient(operation, collectionWaitNanos)) {
+            names.forEach(name -> tables.namespace(name.toString()).awaitTransactions(tables.ended(), operation));
+        }
+        names.forEach(name -> take(
+                name.toString(), tables::namespace, SharedLock.Mode.NO_TRANSACTIONS, operation, collectionWaitNanos));
     }
 
     /**

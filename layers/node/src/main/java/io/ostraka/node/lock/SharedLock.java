@@ -17,8 +17,7 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * One collection's lock: shared by its writers, and exclusive for DDL. Waiters are served in order, with two exceptions while an
- * exclusive waiter has to wait for transactions anyway. Plain writes pass it. New transactions pass it between its attempts.
+ * One collection's lock: shared by its writers, and exclusive for DDL. Waiters are served in order, with two exceptions while a DDL operation has to wait for transactions anyway. Plain writes pass it. New transactions pass it between its attempts.
  * Thread-safe.
  */
 @NullMarked
@@ -30,7 +29,13 @@ final class SharedLock {
         /** A write outside a transaction, which holds the lock for one commit. */
         WRITE,
         TRANSACTION,
-        EXCLUSIVE
+        /** Keeps transactions out, but not plain writes. DDL holds it while it waits for its other collections. */
+        NO_TRANSACTIONS,
+        EXCLUSIVE;
+
+        boolean isDdl() {
+            return this == NO_TRANSACTIONS || this == EXCLUSIVE;
+        }
     }
 
     /** The transactions that held the lock at one time, until they have ended. */
@@ -59,11 +64,9 @@ final class SharedLock {
     private final Set<LockSet> transactions = new HashSet<>();
     private final List<Holders> watched = new ArrayList<>();
     private int writes;
+    private int exclusions;
     private boolean exclusive;
     private boolean retired;
-
-    /** It outlives a waiter that gives up, so that a DDL operation with a time limit succeeds when it is retried. */
-    private volatile long attemptNanos = FIRST_ATTEMPT_NANOS;
 
     synchronized boolean tryAcquire(Mode mode, LockSet set) {
         boolean free = !retired && waiters.isEmpty() && isFree(mode);
@@ -95,7 +98,7 @@ final class SharedLock {
             CompletableFuture<Object> done = CompletableFuture.anyOf(waiter.granted, over);
             var _ = operation
                     .examined()
-                    .waitForLock(() -> mode == Mode.EXCLUSIVE && timeoutNanos >= Timeouts.LOCK.nanos()
+                    .waitForLock(() -> mode.isDdl() && isPatient(operation, timeoutNanos)
                             ? awaitInAttempts(waiter, done, operation)
                             : operation.await(done, timeoutNanos, () -> timeout(timeoutNanos)));
             granted = waiter.granted.isDone();
@@ -112,6 +115,11 @@ final class SharedLock {
         }
     }
 
+    /** A waiter with a time limit keeps transactions out from the start, because it may have no time for a second attempt. */
+    static boolean isPatient(Operation operation, long timeoutNanos) {
+        return Math.min(timeoutNanos, operation.deadline().nanosLeft()) >= Timeouts.LOCK.nanos();
+    }
+
     private static CommandException timeout(long nanos) {
         return nanos >= Timeouts.LOCK.nanos()
                 ? LockTables.tooLong()
@@ -124,19 +132,14 @@ final class SharedLock {
     private Object awaitInAttempts(Waiter waiter, CompletableFuture<Object> done, Operation operation) {
         Clock clock = operation.deadline().clock();
         long left = Timeouts.LOCK.nanos();
-        for (long attempt = attemptNanos; !operation.waitFor(done, Math.min(attempt, left)); ) {
+        for (long attempt = FIRST_ATTEMPT_NANOS; !operation.waitFor(done, Math.min(attempt, left)); ) {
             left -= attempt;
             if (left <= 0) {
                 throw LockTables.tooLong();
             }
             long start = clock.nanos();
-            Holders holders = pause(waiter);
-            try {
-                awaitEnd(holders, done, operation);
-            } finally {
-                attempt = Math.min(Timeouts.LOCK.nanos(), 2 * (attempt + clock.nanos() - start));
-                remember(waiter, attempt);
-            }
+            awaitEnd(pause(waiter), done, operation);
+            attempt = 2 * (attempt + clock.nanos() - start);
         }
         return done.join();
     }
@@ -146,12 +149,6 @@ final class SharedLock {
         waiter.awaited = holders;
         grant();
         return holders;
-    }
-
-    private synchronized void remember(Waiter waiter, long attempt) {
-        if (!waiter.granted.isDone() && !transactions.isEmpty()) {
-            attemptNanos = attempt;
-        }
     }
 
     /** Waits until the transactions that now hold the lock have ended. It delays nobody else. */
@@ -185,7 +182,7 @@ final class SharedLock {
 
     /** Ends the use of this lock if nobody holds or awaits it, and returns whether it has ended. */
     synchronized boolean retire() {
-        retired |= isFree(Mode.EXCLUSIVE) && waiters.isEmpty();
+        retired |= isFree(Mode.EXCLUSIVE) && exclusions == 0 && waiters.isEmpty();
         return retired;
     }
 
@@ -198,23 +195,26 @@ final class SharedLock {
     }
 
     synchronized LockTables.Use use(String name) {
-        int alone = (int)
-                waiters.stream().filter(waiter -> waiter.mode == Mode.EXCLUSIVE).count();
+        int alone = (int) waiters.stream().filter(waiter -> waiter.mode.isDdl()).count();
         return new LockTables.Use(name, writes + transactions.size(), exclusive, waiters.size() - alone, alone);
     }
 
     private boolean isFree(Mode mode) {
-        return !exclusive && (mode != Mode.EXCLUSIVE || (writes == 0 && transactions.isEmpty()));
+        return !exclusive
+                && switch (mode) {
+                    case WRITE -> true;
+                    case TRANSACTION -> exclusions == 0;
+                    case NO_TRANSACTIONS -> transactions.isEmpty();
+                    case EXCLUSIVE -> writes == 0 && transactions.isEmpty();
+                };
     }
 
     private void take(Mode mode, LockSet set) {
         switch (mode) {
             case WRITE -> writes++;
             case TRANSACTION -> transactions.add(set);
-            case EXCLUSIVE -> {
-                exclusive = true;
-                attemptNanos = FIRST_ATTEMPT_NANOS;
-            }
+            case NO_TRANSACTIONS -> exclusions++;
+            case EXCLUSIVE -> exclusive = true;
         }
     }
 
@@ -229,6 +229,7 @@ final class SharedLock {
                     }
                 }
             }
+            case NO_TRANSACTIONS -> exclusions--;
             case EXCLUSIVE -> exclusive = false;
         }
         grant();
@@ -241,7 +242,8 @@ final class SharedLock {
             Waiter waiter = queue.next();
             boolean admitted = switch (waiter.mode) {
                 case WRITE -> !behindDdl || !transactions.isEmpty();
-                case TRANSACTION -> !behindAttempt;
+                case TRANSACTION -> !behindAttempt && isFree(waiter.mode);
+                case NO_TRANSACTIONS -> isFree(waiter.mode);
                 case EXCLUSIVE -> !behindDdl && isFree(Mode.EXCLUSIVE);
             };
             if (admitted) {
@@ -249,9 +251,7 @@ final class SharedLock {
                 take(waiter.mode, waiter.set);
                 // A waiter that has just given up releases the lock in withdraw.
                 waiter.granted.complete(null);
-            } else if (transactions.isEmpty()) {
-                return;
-            } else if (waiter.mode == Mode.EXCLUSIVE) {
+            } else if (waiter.mode.isDdl()) {
                 behindDdl = true;
                 behindAttempt |= !waiter.isBetweenAttempts();
             }

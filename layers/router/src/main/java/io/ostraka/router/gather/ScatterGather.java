@@ -1,8 +1,11 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
@@ -12,8 +15,11 @@ import io.ostraka.router.transaction.RoutedTransactions;
 import io.ostraka.wire.replicaset.ReadRouting;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.IntStream;
 
 /** Sends one request to each shard, all at once, and waits for all answers. */
@@ -70,6 +76,20 @@ public final class ScatterGather {
             return operation.isInTransaction()
                     ? askInTransaction(database, asked, places, operation)
                     : send(database, times.forCausalRead(asked, operation), places, operation);
+        }
+    }
+
+    /** Waits until all shards of an insert have room. After its first round, it could no longer be refused. */
+    public void awaitRoom(Namespace namespace, Supplier<Set<ShardId>> targets, Operation operation) {
+        if (admission.isCongested()) {
+            RawDocument insert =
+                    new RawBuilder().put("insert", namespace.collection()).build();
+            List<ShardRequest> requests = targets.get().stream()
+                    .map(shard -> new ShardRequest(shard, insert, Map.of(), false))
+                    .toList();
+            admission
+                    .await(namespace.database(), requests, shards.cachedCount() > 1, operation)
+                    .close();
         }
     }
 

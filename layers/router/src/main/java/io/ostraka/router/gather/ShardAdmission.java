@@ -1,6 +1,7 @@
 package io.ostraka.router.gather;
 
 import io.ostraka.command.dispatch.Admission;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.Ceiling;
@@ -12,6 +13,7 @@ import io.ostraka.core.time.Timeouts;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
+import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Makes the reads and writes of clients wait for their {@link ShardShares}; see decision 112. Thread-safe. */
@@ -79,7 +81,8 @@ public final class ShardAdmission {
         // The sent requests may be waiting for the locks of a transaction.
         boolean mayWait = !operation.isInTransaction()
                 || (hasNoEffect && operation.options().transaction() == Operation.InTransaction.STARTS);
-        Places places = new Places(lanes, shares.enter(lanes, bytes, mayWait));
+        Places places = new Places(
+                lanes, shares.enter(lanes, counts ? namespace(database, requests.getFirst()) : "", bytes, mayWait));
         if (!places.ticket.admitted.isDone()) {
             try {
                 MemoryAdmission memory = operation.memory().admission();
@@ -99,6 +102,15 @@ public final class ShardAdmission {
         return places;
     }
 
+    private static String namespace(String database, ShardRequest request) {
+        RawCursor command = request.command().cursor();
+        return command.next() && command.type() == BsonType.STRING ? database + "." + command.string() : database;
+    }
+
+    boolean isCongested() {
+        return shares.isAnyFull();
+    }
+
     /** Sequences usually consist of views of the message, whose array is as large as that. */
     private static long copiedBytes(List<ShardRequest> requests, long messageBytes) {
         return requests.stream()
@@ -115,11 +127,11 @@ public final class ShardAdmission {
     private void awaitUnsent(ShardShares.Ticket ticket, boolean hasNoEffect, Operation operation) {
         do {
             if (hasNoEffect && (operation.memory().isContended() || requestsAreScarce.getAsBoolean())) {
-                shares.stalledShard(ticket, Timeouts.STALLED_ADMISSION.nanos()).ifPresent(shard -> {
+                shares.stalledShard(ticket, Timeouts.STALLED_SHARD.nanos()).ifPresent(shard -> {
                     throw ErrorCode.TEMPORARILY_UNAVAILABLE
                             .because(
-                                    "Shard '%s' has not answered for %d seconds, and other requests need the router's resources. This request was not sent. Retry later.",
-                                    shard, Timeouts.STALLED_ADMISSION.seconds())
+                                    "Shard '%s' has answered no such request for %d seconds, and other requests need the router's resources. This request was not sent. Retry later.",
+                                    shard, Timeouts.STALLED_SHARD.seconds())
                             .asOverload();
                 });
             }

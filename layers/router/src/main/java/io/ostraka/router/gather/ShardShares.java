@@ -27,28 +27,45 @@ final class ShardShares {
     static final class Ticket {
         final CompletableFuture<Void> admitted = new CompletableFuture<>();
         private final List<Lane> lanes;
+        private final String namespace;
         private final long bytes;
         private final Set<Lane> held = new HashSet<>();
 
         /** The lanes before this index have had room. A ticket holds none of them while it queues for another. */
         private int passed;
 
-        private Ticket(List<Lane> lanes, long bytes) {
+        private Ticket(List<Lane> lanes, String namespace, long bytes) {
+            this.namespace = namespace;
             this.lanes = lanes;
             this.bytes = bytes;
         }
     }
 
+    /** The requests that have been sent and not answered. */
+    private record Load(int requests, long bytes) {
+        static final Load NONE = new Load(0, 0);
+
+        Load plus(Load other) {
+            return new Load(requests + other.requests, bytes + other.bytes);
+        }
+    }
+
     private static final class Usage {
         final SequencedSet<Ticket> queue = new LinkedHashSet<>();
-        int requests;
-        long bytes;
+        final Map<String, Load> byNamespace = new HashMap<>();
+        Load total = Load.NONE;
 
         /** When the shard last answered, or when it was first waited for. */
         long progressNanos;
 
         Usage(long now) {
             progressNanos = now;
+        }
+
+        void add(String namespace, Load load) {
+            total = total.plus(load);
+            byNamespace.merge(
+                    namespace, load, (old, more) -> old.requests() + more.requests() == 0 ? null : old.plus(more));
         }
     }
 
@@ -67,8 +84,8 @@ final class ShardShares {
     }
 
     /** Admits a request, or queues it if it may wait. The caller must {@link #close} the ticket. */
-    synchronized Ticket enter(List<Lane> lanes, long bytes, boolean mayWait) {
-        Ticket ticket = new Ticket(lanes, bytes);
+    synchronized Ticket enter(List<Lane> lanes, String namespace, long bytes, boolean mayWait) {
+        Ticket ticket = new Ticket(lanes, namespace, bytes);
         ticket.passed = mayWait ? 0 : lanes.size();
         advance(ticket);
         return ticket;
@@ -77,23 +94,33 @@ final class ShardShares {
     private void advance(Ticket ticket) {
         for (; ticket.passed < ticket.lanes.size(); ticket.passed++) {
             Usage usage = usages.get(ticket.lanes.get(ticket.passed));
-            if (usage != null && isFull(usage)) {
+            if (usage != null && !hasRoom(usage, ticket)) {
                 usage.queue.add(ticket);
                 return;
             }
         }
         for (Lane lane : ticket.lanes) {
             if (ticket.held.add(lane)) {
-                Usage usage = usages.computeIfAbsent(lane, _ -> new Usage(clock.nanos()));
-                usage.requests++;
-                usage.bytes += ticket.bytes;
+                usages.computeIfAbsent(lane, _ -> new Usage(clock.nanos()))
+                        .add(ticket.namespace, new Load(1, ticket.bytes));
             }
         }
         ticket.admitted.complete(null);
     }
 
-    private boolean isFull(Usage usage) {
-        return usage.requests >= maxRequests || usage.bytes >= maxBytes;
+    /** A collection with few requests may borrow half a share more, because the others may only be waiting for a lock. */
+    private boolean hasRoom(Usage usage, Ticket ticket) {
+        return isBelow(usage.total, 1)
+                || (isBelow(usage.total, 1.5)
+                        && isBelow(usage.byNamespace.getOrDefault(ticket.namespace, Load.NONE), 0.25));
+    }
+
+    private boolean isBelow(Load load, double shares) {
+        return load.requests() < shares * maxRequests && load.bytes() < shares * maxBytes;
+    }
+
+    synchronized boolean isAnyFull() {
+        return usages.values().stream().anyMatch(usage -> !isBelow(usage.total, 1));
     }
 
     /** Ends a ticket's request to one shard. */
@@ -102,15 +129,17 @@ final class ShardShares {
             return;
         }
         Usage usage = Objects.requireNonNull(usages.get(lane));
-        usage.requests--;
-        usage.bytes -= ticket.bytes;
+        usage.add(ticket.namespace, new Load(-1, -ticket.bytes));
         if (answered) {
             usage.progressNanos = clock.nanos();
         }
-        while (!usage.queue.isEmpty() && !isFull(usage)) {
-            advance(usage.queue.removeFirst());
+        for (Ticket waiting : List.copyOf(usage.queue)) {
+            if (hasRoom(usage, waiting)) {
+                usage.queue.remove(waiting);
+                advance(waiting);
+            }
         }
-        if (usage.requests == 0) {
+        if (usage.total.requests() == 0) {
             usages.remove(lane);
         }
     }

@@ -24,6 +24,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.function.UnaryOperator;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 
 /** Sends one write command's statements to their shards until each is done or has failed. One thread, once. */
 public final class BatchWriter {
@@ -86,6 +88,9 @@ public final class BatchWriter {
 
     private RawDocument writeAll() {
         routing = located(services.cache().get(namespace, operation));
+        if (ordered && kind() == TargetCounters.Kind.INSERT && statements.size() > 1 && routing.isSharded()) {
+            services.gather().awaitRoom(namespace, this::insertTargets, operation);
+        }
         while (!pending.isEmpty() && !hasAborted()) {
             operation.checkAlive();
             stale = null;
@@ -109,6 +114,13 @@ public final class BatchWriter {
             result.stopAtFirstInsertError();
         }
         return result.toReply();
+    }
+
+    private Set<ShardId> insertTargets() {
+        return pending.stream()
+                .map(this::route)
+                .flatMap(route -> route instanceof Route.One one ? Stream.of(one.shard()) : Stream.empty())
+                .collect(Collectors.toCollection(TreeSet::new));
     }
 
     /** Whether the pending documents are inserted in internal transactions, which take consecutive ones. */

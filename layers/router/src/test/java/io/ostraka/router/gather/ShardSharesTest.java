@@ -56,7 +56,7 @@ class ShardSharesTest {
     private final ShardShares shares = new ShardShares(3, 100, clock);
 
     private ShardShares.Ticket enter(long bytes, ShardShares.Lane... lanes) {
-        return shares.enter(List.of(lanes), bytes, true);
+        return shares.enter(List.of(lanes), "d.c", bytes, true);
     }
 
     @Test
@@ -77,6 +77,18 @@ class ShardSharesTest {
     }
 
     @Test
+    void otherCollectionsBorrowUpToHalfAShare() {
+        enter(100, STUCK);
+        ShardShares.Ticket first = shares.enter(List.of(STUCK), "d.other", 30, true);
+        ShardShares.Ticket second = shares.enter(List.of(STUCK), "d.other", 50, true);
+        assertThat(first.admitted).isDone();
+        assertThat(second.admitted).isNotDone();
+        shares.close(first);
+        assertThat(second.admitted).isDone();
+        assertThat(shares.enter(List.of(STUCK), "d.third", 1, true).admitted).isNotDone();
+    }
+
+    @Test
     void aBroadcastHoldsOnlyTheShareOfTheShardsThatHaveNotAnswered() {
         for (int i = 0; i < 3; i++) {
             shares.finished(enter(1, HEALTHY, STUCK), HEALTHY, true);
@@ -84,7 +96,7 @@ class ShardSharesTest {
         IntStream.range(0, 10)
                 .forEach(_ -> assertThat(enter(1, HEALTHY, STUCK).admitted).isNotDone());
         assertThat(enter(1, HEALTHY).admitted).isDone();
-        assertThat(shares.enter(List.of(STUCK), 1, false).admitted)
+        assertThat(shares.enter(List.of(STUCK), "d.c", 1, false).admitted)
                 .as("a statement of a transaction")
                 .isDone();
     }
@@ -123,7 +135,7 @@ class ShardSharesTest {
                 catchThrowableOfType(CommandException.class, () -> admission.await("d", write, true, operation));
 
         assertThat(error.code()).isEqualTo(code);
-        assertThat(clock.nanos()).isGreaterThanOrEqualTo(Timeouts.STALLED_ADMISSION.nanos());
+        assertThat(clock.nanos()).isGreaterThanOrEqualTo(Timeouts.STALLED_SHARD.nanos());
         assertThat(operation.isRepeatable()).isEqualTo(rounds == 1);
         if (code == ErrorCode.TEMPORARILY_UNAVAILABLE) {
             assertThat(error).hasMessageContaining("Shard 'stuck'").matches(CommandException::isOverload);

@@ -2,20 +2,18 @@ package io.ostraka.acceptance.simulation;
 
 import static io.ostraka.acceptance.simulation.CopyWorld.json;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ostraka.core.error.CommandException;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Consumer;
-import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
 import org.junit.jupiter.params.provider.ValueSource;
@@ -112,7 +110,30 @@ class BystanderTest {
         });
     }
 
-    /** With a time limit that is shorter than two transactions, the first request fails and its retry succeeds. */
+    @Test
+    void aRenameThatWaitsForALaterTransactionLetsWritesToItsOtherCollectionPass() {
+        simulate(cluster -> {
+            String insert = "{insert: 'z', documents: [{}]}";
+            CompletableFuture<Boolean> first = CompletableFuture.supplyAsync(
+                    () -> inTransaction(cluster, insert, () -> cluster.pause(Duration.ofSeconds(3))),
+                    Thread::startVirtualThread);
+            cluster.pause(Duration.ofSeconds(1));
+            var rename = start(cluster, "admin", "{renameCollection: 'd.c', to: 'd.z', dropTarget: true}");
+            assertThat(inTransaction(cluster, insert, () -> {
+                        assertThat(first.join()).isTrue();
+                        cluster.pause(Duration.ofSeconds(1));
+                        assertThat(run(cluster, "d", increment(3))
+                                        .getNumber("nModified")
+                                        .intValue())
+                                .isOne();
+                        assertThat(rename).isNotDone();
+                    }))
+                    .isTrue();
+            assertThat(rename.join()).containsKey("ok");
+        });
+    }
+
+    /** The second time limit is shorter than two transactions. */
     @ParameterizedTest
     @ValueSource(ints = {600_000, 25_000})
     void aDdlFinishesAmongOverlappingTransactions(int maxTimeMillis) {
@@ -132,12 +153,8 @@ class BystanderTest {
             work.add(() -> {
                 cluster.pause(Duration.ofSeconds(21));
                 try {
-                    Supplier<BsonDocument> request =
-                            () -> cluster.client().once("d", BsonDocument.parse(INDEX), maxTimeMillis);
-                    if (maxTimeMillis < 40_000) {
-                        assertThatThrownBy(request::get).isInstanceOf(CommandException.class);
-                    }
-                    assertThat(request.get()).containsKey("ok");
+                    assertThat(cluster.client().once("d", BsonDocument.parse(INDEX), maxTimeMillis))
+                            .containsKey("ok");
                 } finally {
                     finished.set(true);
                 }
