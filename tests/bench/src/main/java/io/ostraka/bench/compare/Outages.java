@@ -1,5 +1,12 @@
 package io.ostraka.bench.compare;
 
+import com.mongodb.MongoException;
+import com.mongodb.MongoSocketException;
+import com.mongodb.MongoTimeoutException;
+import com.mongodb.client.ClientSession;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Updates;
 import io.ostraka.bench.processes.ProcessCluster;
 import java.time.Duration;
 import java.util.ArrayList;

@@ -1,5 +1,6 @@
 package io.ostraka.bench.compare;
 
+import com.mongodb.client.MongoClient;
 import io.ostraka.bench.processes.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;

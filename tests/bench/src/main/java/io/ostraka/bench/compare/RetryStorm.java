@@ -1,5 +1,6 @@
 package io.ostraka.bench.compare;
 
+import com.mongodb.MongoException;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
