@@ -113,8 +113,8 @@ record HistoryCheck(ClusterHistory history, Optional<String> database, Optional<
         if (batch.end().compareTo(ResumeToken.highWater(time)) >= 0
                 && batch.events().stream().noneMatch(event -> event.time() == time)) {
             throw lost(
-                    "its token is from a replica set, but the cluster's oldest shard, '%s', has no such event. Start from a later time."
-                            .formatted(first.shard().name()));
+                    "its token is from a replica set, but the cluster's oldest shard, '{shard}', has no such event. Start from a later time.",
+                    first.shard().name());
         }
     }
 
@@ -162,19 +162,20 @@ record HistoryCheck(ClusterHistory history, Optional<String> database, Optional<
         if (added.isAfter(
                 batch.events().stream().findFirst().orElse(batch.end()).time())) {
             throw lost(
-                    "shard '%s' has events from before it was added, and the cluster continues only the history of its first shard. Read them from that replica set, or start from a later time."
-                            .formatted(added.shard().name()));
+                    "shard '{shard}' has events from before it was added, and the cluster continues only the history of its first shard. Read them from that replica set, or start from a later time.",
+                    added.shard().name());
         }
     }
 
     private static CommandException removed(ShardId shard) {
-        return lost("shard '%s' was removed after the resume point, and its history is lost. Start from a later time."
-                .formatted(shard.name()));
+        return lost(
+                "shard '{shard}' was removed after the resume point, and its history is lost. Start from a later time.",
+                shard.name());
     }
 
-    private static CommandException lost(String reason) {
+    private static CommandException lost(String reason, String shard) {
         return ErrorCode.CHANGE_STREAM_HISTORY_LOST
-                .because("Cannot resume the change stream: %s", reason)
+                .because("Cannot resume the change stream: %s", reason.replace("{shard}", shard))
                 .labelled("NonResumableChangeStreamError");
     }
 }
