@@ -21,7 +21,7 @@ public enum Timeouts {
     /** Longer than an ordinary failover. */
     STALLED_SHARD(
             Period.TEN_SECONDS,
-            "A shard that answers nothing, while other requests need the router's resources",
+            "A shard that does not reply, while other requests need the router's resources",
             "`TemporarilyUnavailable`; the request was not sent"),
     FLOW_CONTROL(
             Period.FIVE_SECONDS, "[Flow control](../concepts/replication.md#lagging-members)", "The write proceeds"),

@@ -87,9 +87,7 @@ public final class ScatterGather {
             List<ShardRequest> requests = targets.get().stream()
                     .map(shard -> new ShardRequest(shard, insert, Map.of(), false))
                     .toList();
-            admission
-                    .await(namespace.database(), requests, shards.cachedCount() > 1, operation)
-                    .close();
+            admission.awaitRoom(namespace.database(), requests, operation);
         }
     }
 

@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
 import org.bson.BsonType;
@@ -23,6 +24,7 @@ public final class ShardAdmission {
     private static final int SHARES = 3;
 
     private static final long POLL_NANOS = 100_000_000;
+    private static final Set<String> WRITES = Set.of("insert", "update", "delete", "findAndModify", "findandmodify");
 
     private final ShardShares shares;
     private volatile BooleanSupplier requestsAreScarce = () -> false;
@@ -63,6 +65,16 @@ public final class ShardAdmission {
 
     /** Waits until requests may be sent. Throws an overload error if they have had no effect, and must make room. */
     Places await(String database, List<ShardRequest> requests, boolean severalShards, Operation operation) {
+        return await(database, requests, severalShards, false, operation);
+    }
+
+    /** Waits as {@link #await} does, for requests that a later round sends. */
+    void awaitRoom(String database, List<ShardRequest> requests, Operation operation) {
+        await(database, requests, true, true, operation).close();
+    }
+
+    private Places await(
+            String database, List<ShardRequest> requests, boolean severalShards, boolean later, Operation operation) {
         // Commands that inspect or unblock a shard must always reach it.
         boolean counts = severalShards
                 && !requests.isEmpty()
@@ -75,14 +87,20 @@ public final class ShardAdmission {
                         .map(request -> new ShardShares.Lane(request.shard(), !request.read(), bytes > 0))
                         .toList()
                 : List.of();
-        // A write records its proposal before it gets here.
-        boolean hasNoEffect =
-                counts && operation.writes().proposals() <= (lanes.getFirst().writes() ? 1 : 0);
+        // A document write records its proposal just before it is sent.
+        boolean isProposed = counts
+                && !later
+                && WRITES.contains(String.valueOf(requests.getFirst().command().firstName()));
+        boolean hasNoEffect = operation.writes().proposals() == (isProposed ? 1 : 0);
         // The sent requests may be waiting for the locks of a transaction.
         boolean mayWait = !operation.isInTransaction()
                 || (hasNoEffect && operation.options().transaction() == Operation.InTransaction.STARTS);
+        String namespace = counts ? namespace(database, requests.getFirst()) : "";
         Places places = new Places(
-                lanes, shares.enter(lanes, counts ? namespace(database, requests.getFirst()) : "", bytes, mayWait));
+                lanes,
+                later
+                        ? shares.awaitRoom(lanes, namespace, bytes, mayWait)
+                        : shares.enter(lanes, namespace, bytes, mayWait));
         if (!places.ticket.admitted.isDone()) {
             try {
                 MemoryAdmission memory = operation.memory().admission();
@@ -93,7 +111,7 @@ public final class ShardAdmission {
                         operation::waitFor);
             } catch (RuntimeException failed) {
                 places.close();
-                if (hasNoEffect && operation.writes().mayHaveApplied()) {
+                if (hasNoEffect && isProposed) {
                     operation.writes().markRejected();
                 }
                 throw failed;
@@ -130,7 +148,7 @@ public final class ShardAdmission {
                 shares.stalledShard(ticket, Timeouts.STALLED_SHARD.nanos()).ifPresent(shard -> {
                     throw ErrorCode.TEMPORARILY_UNAVAILABLE
                             .because(
-                                    "Shard '%s' has answered no such request for %d seconds, and other requests need the router's resources. This request was not sent. Retry later.",
+                                    "Shard '%s' has replied to no such request for %d seconds, and other requests need the router's resources. This request was not sent. Retry later.",
                                     shard, Timeouts.STALLED_SHARD.seconds())
                             .asOverload();
                 });

@@ -34,6 +34,9 @@ final class ShardShares {
         /** The lanes before this index have had room. A ticket holds none of them while it queues for another. */
         private int passed;
 
+        /** Whether the ticket only waits for room. It leaves the room free, so a mere timeout must not admit it. */
+        private boolean needsReply;
+
         private Ticket(List<Lane> lanes, String namespace, long bytes) {
             this.namespace = namespace;
             this.lanes = lanes;
@@ -91,6 +94,13 @@ final class ShardShares {
         return ticket;
     }
 
+    /** Like {@link #enter}, for a request that is sent later. */
+    synchronized Ticket awaitRoom(List<Lane> lanes, String namespace, long bytes, boolean mayWait) {
+        Ticket ticket = enter(lanes, namespace, bytes, mayWait);
+        ticket.needsReply = true;
+        return ticket;
+    }
+
     private void advance(Ticket ticket) {
         for (; ticket.passed < ticket.lanes.size(); ticket.passed++) {
             Usage usage = usages.get(ticket.lanes.get(ticket.passed));
@@ -108,10 +118,11 @@ final class ShardShares {
         ticket.admitted.complete(null);
     }
 
-    /** A collection with few requests may borrow half a share more, because the others may only be waiting for a lock. */
+    /** A collection with few requests may borrow half a share of memory, because the others may only be waiting for a lock. */
     private boolean hasRoom(Usage usage, Ticket ticket) {
         return isBelow(usage.total, 1)
-                || (isBelow(usage.total, 1.5)
+                || (ticket.bytes > 0
+                        && isBelow(usage.total, 1.5)
                         && isBelow(usage.byNamespace.getOrDefault(ticket.namespace, Load.NONE), 0.25));
     }
 
@@ -134,7 +145,7 @@ final class ShardShares {
             usage.progressNanos = clock.nanos();
         }
         for (Ticket waiting : List.copyOf(usage.queue)) {
-            if (hasRoom(usage, waiting)) {
+            if (hasRoom(usage, waiting) && (answered || !waiting.needsReply || usage.total.requests() == 0)) {
                 usage.queue.remove(waiting);
                 advance(waiting);
             }

@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.catchThrowableOfType;
 
 import io.ostraka.command.dispatch.Admission;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -77,6 +78,17 @@ class ShardSharesTest {
     }
 
     @Test
+    void onlyAReplyAdmitsARequestThatWaitsForRoom() {
+        ShardShares.Ticket timedOut = enter(50, STUCK);
+        ShardShares.Ticket answered = enter(50, STUCK);
+        ShardShares.Ticket later = shares.awaitRoom(List.of(STUCK), "d.c", 1, true);
+        shares.finished(timedOut, STUCK, false);
+        assertThat(later.admitted).isNotDone();
+        shares.finished(answered, STUCK, true);
+        assertThat(later.admitted).isDone();
+    }
+
+    @Test
     void otherCollectionsBorrowUpToHalfAShare() {
         enter(100, STUCK);
         ShardShares.Ticket first = shares.enter(List.of(STUCK), "d.other", 30, true);
@@ -119,7 +131,8 @@ class ShardSharesTest {
     void aWriteMakesRoomOnlyIfThatIsNeededAndItHasHadNoEffect(boolean scarce, int rounds, ErrorCode code) {
         ShardAdmission admission = new ShardAdmission(clock);
         admission.yieldWhen(() -> scarce);
-        List<ShardRequest> write = List.of(new ShardRequest(STUCK.shard(), RawDocument.EMPTY, Map.of(), false));
+        List<ShardRequest> write = List.of(new ShardRequest(
+                STUCK.shard(), new RawBuilder().put("insert", "c").build(), Map.of(), false));
         Operation operation = new Operation(
                 1,
                 new Client(1, "host", Optional.empty(), User.CLUSTER, false),
@@ -137,6 +150,12 @@ class ShardSharesTest {
         assertThat(error.code()).isEqualTo(code);
         assertThat(clock.nanos()).isGreaterThanOrEqualTo(Timeouts.STALLED_SHARD.nanos());
         assertThat(operation.isRepeatable()).isEqualTo(rounds == 1);
+        operation.proposes();
+        assertThat(catchThrowableOfType(CommandException.class, () -> admission.awaitRoom("d", write, operation))
+                        .code())
+                .as("a later insert of the same command")
+                .isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED);
+        assertThat(operation.isRepeatable()).isFalse();
         if (code == ErrorCode.TEMPORARILY_UNAVAILABLE) {
             assertThat(error).hasMessageContaining("Shard 'stuck'").matches(CommandException::isOverload);
         }

@@ -64,9 +64,8 @@ class LatePreparationTest {
                 Awaiting.await(() -> isRunning(direct, "_shardsvrPrepareCollection"));
                 CompletableFuture<RawDocument> release = CompletableFuture.supplyAsync(
                         () -> ask(cluster, shard, "{_shardsvrRefreshPlacement: 'late.things', release: true}"));
-                Awaiting.await(() -> isRunning(direct, "_shardsvrRefreshPlacement"));
-                session.commitTransaction();
                 assertThat(release.join().find("ok")).isNotNull();
+                session.commitTransaction();
                 Throwable refused = late.handle((_, error) -> error).join();
                 assertThat(things.withTimeout(20, TimeUnit.SECONDS)
                                 .updateOne(FIRST, Updates.set("x", 2))
