@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.INVALID_SSL_CONFIGURATION;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
-import java.io.ByteArrayInputStream;
 import java.io.IOException;
 import java.io.InputStream;
 import java.io.OutputStream;
@@ -212,11 +211,11 @@ public final class Tls {
 
     /** Runs the server's handshake on a socket from which {@code consumed} has already been read. */
     public SSLSocket accept(Socket socket, byte[] consumed) throws IOException {
-        SSLSocket secured = (SSLSocket) contexts.incoming()
-                .ssl()
-                .getSocketFactory()
-                .createSocket(socket, new ByteArrayInputStream(consumed), true);
-        return handshake(secured, forServer(secured.getSSLParameters()));
+        try (HandshakeTurn turn = new HandshakeTurn(consumed, socket.getInputStream())) {
+            SSLSocket secured =
+                    (SSLSocket) contexts.incoming().ssl().getSocketFactory().createSocket(socket, turn, true);
+            return handshake(secured, forServer(secured.getSSLParameters()));
+        }
     }
 
     /** Returns the context with the current certificates for accepted connections. */
