@@ -169,7 +169,9 @@ public final class EmbeddedCluster implements AutoCloseable {
             // A client that waits only for the port must find all shards.
             joinAll(threads);
             for (int i = 0; i < settings.routers(); i++) {
-                routers.add(RouterProcess.start(process(port(i), 1), config.connectionString()));
+                routers.add(RouterProcess.start(
+                        process(port(i), 1, EmbeddedOptions.router(config.connectionString())),
+                        config.connectionString()));
             }
         }
         faults.add(config);
@@ -219,11 +221,13 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     /** All members share the platform threads of a few processes. Their connections grow with the square of their number. */
-    private ProcessSettings process(int port) {
-        return process(port, Math.ceilDiv(settings.shards(), 4));
+    private MemberProcess start(int port, MemberProcess.Settings member) {
+        return MemberProcess.start(
+                process(port, Math.ceilDiv(settings.shards(), 4), EmbeddedOptions.member(member)), member);
     }
 
-    private ProcessSettings process(int port, int sharing) {
+    private ProcessSettings process(int port, int sharing, EmbeddedOptions role) {
+        EmbeddedOptions options = role.listening(settings.bindIps(), port, security.keyFile());
         return new ProcessSettings(
                 settings.bindIps(),
                 port,
@@ -233,8 +237,8 @@ public final class EmbeddedCluster implements AutoCloseable {
                 SlowSettings.over(settings.slowMillis()),
                 log,
                 hooks,
-                List.of(),
-                new BsonDocument(),
+                options.arguments(),
+                options.parsed(),
                 security.parameters(),
                 clock,
                 ids,
@@ -264,8 +268,8 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private MemberProcess member(MemberProcess.Kind kind, String set, int number, int port) {
         String name = number == 0 ? set : set + "-" + number;
-        MemberProcess process = MemberProcess.start(
-                process(port),
+        MemberProcess process = start(
+                port,
                 new MemberProcess.Settings(
                         kind,
                         folder.path().resolve(name),
@@ -285,7 +289,7 @@ public final class EmbeddedCluster implements AutoCloseable {
     }
 
     private MemberProcess reopen(MemberProcess stopped) {
-        MemberProcess restarted = MemberProcess.start(process(stopped.port()), stopped.settings());
+        MemberProcess restarted = start(stopped.port(), stopped.settings());
         processes.set(processes.indexOf(stopped), restarted);
         return restarted;
     }

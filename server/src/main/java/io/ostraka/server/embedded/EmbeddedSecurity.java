@@ -32,6 +32,7 @@ final class EmbeddedSecurity {
 
     private final Optional<ClusterSettings.Authentication> authentication;
     private final SecuritySettings settings;
+    private final Optional<Path> keyFile;
     private String userInfo = "";
 
     EmbeddedSecurity(Optional<ClusterSettings.Authentication> authentication, Path directory) {
@@ -42,6 +43,7 @@ final class EmbeddedSecurity {
                     + " uses access control. Start it with --auth or withAuthentication(), or delete " + file
                     + " to turn access control off.");
         }
+        keyFile = authentication.map(_ -> file);
         settings = authentication.isPresent() ? SecuritySettings.withKey(readOrCreateKey(file)) : SecuritySettings.NONE;
     }
 
@@ -59,6 +61,10 @@ final class EmbeddedSecurity {
         } catch (IOException e) {
             throw new StartRefused("The key file " + file + " cannot be used: " + e.getMessage());
         }
+    }
+
+    Optional<Path> keyFile() {
+        return keyFile;
     }
 
     SecuritySettings settings() {

@@ -9,6 +9,8 @@ import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.function.Consumer;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -69,6 +71,11 @@ final class Ports {
 
     /** What the process tells of itself. */
     ProcessInfo info(String name) {
+        BsonDocument options = settings.shown().clone();
+        // Tools connect to this port, which the operating system may have chosen.
+        if (options.get("net") instanceof BsonDocument net && net.containsKey("port")) {
+            net.put("port", new BsonInt32(port));
+        }
         return new ProcessInfo(
                 address(),
                 name,
@@ -77,7 +84,7 @@ final class Ports {
                 ProcessHandle.current().pid(),
                 settings.clock().nanos(),
                 settings.arguments(),
-                settings.shown());
+                options);
     }
 
     /** Hands all listeners to a server, which owns them from then on. */

@@ -2,6 +2,7 @@ package io.ostraka.command.admin;
 
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
+import com.sun.management.UnixOperatingSystemMXBean;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
@@ -13,6 +14,9 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
+import java.lang.management.ManagementFactory;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
@@ -120,11 +124,28 @@ final class ServerInfoCommands {
                 .append("memSizeMB", new BsonInt64(ProcessMemory.machineMegabytes()))
                 .append("memLimitMB", new BsonInt64(ProcessMemory.limitMegabytes()))
                 .append("numCores", new BsonInt32(runtime.availableProcessors()))
-                .append("cpuArch", new BsonString(System.getProperty("os.arch")));
+                .append("numCoresAvailableToProcess", new BsonInt32(runtime.availableProcessors()))
+                .append("cpuArch", new BsonString(System.getProperty("os.arch")))
+                .append("numaEnabled", BsonBoolean.valueOf(numaNodes() > 1))
+                .append("numNumaNodes", new BsonInt32(numaNodes()));
         BsonDocument os = text("type", System.getProperty("os.name"))
                 .append("name", new BsonString(System.getProperty("os.name")))
                 .append("version", new BsonString(System.getProperty("os.version")));
-        return new BsonDocument("system", system).append("os", os).append("extra", new BsonDocument());
+        BsonDocument extra = text("kernelVersion", System.getProperty("os.version"));
+        if (ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix) {
+            extra.append(
+                    "maxOpenFiles", new BsonInt32(Math.clamp(unix.getMaxFileDescriptorCount(), 0, Integer.MAX_VALUE)));
+        }
+        return new BsonDocument("system", system).append("os", os).append("extra", extra);
+    }
+
+    /** Only Linux reports its NUMA nodes. Other systems count as one node, as in MongoDB. */
+    private static int numaNodes() {
+        int nodes = 1;
+        while (Files.isDirectory(Path.of("/sys/devices/system/node/node" + nodes))) {
+            nodes++;
+        }
+        return nodes;
     }
 
     private BsonDocument listCommands() {

@@ -12,7 +12,7 @@ public final class Decoding {
 
     private static final long VALUE_BYTES = 24;
     private static final long OBJECT_BYTES = 48;
-    private static final long FIELD_BYTES = 88;
+    static final long FIELD_BYTES = 88;
     private static final long DOCUMENT_BYTES = 136;
 
     private static final ScopedValue<LongConsumer> GUARD = ScopedValue.newInstance();

@@ -199,7 +199,13 @@ public final class RawBuilder {
                 bytes((byte) 0x07, name, value.asObjectId().getValue().toByteArray());
             case BINARY -> binary(name, value.asBinary());
             case NULL -> header((byte) 0x0A, name);
-            case DOCUMENT -> openDocument(name).fields(value.asDocument()).close();
+            case DOCUMENT -> {
+                if (value instanceof EncodedDocument encoded) {
+                    put(name, encoded.raw());
+                } else {
+                    openDocument(name).fields(value.asDocument()).close();
+                }
+            }
             case ARRAY -> {
                 openArray(name).checkDepth();
                 int position = 0;

@@ -2,7 +2,7 @@ package io.ostraka.core.format;
 
 import org.jspecify.annotations.NullMarked;
 
-/** What each data format version allows a primary to write. Versions 1 and 5 to 9 were released; see docs/internals/formats.md. */
+/** What each data format version allows a primary to write. Versions 1 and 5 to 10 were released; see docs/internals/formats.md. */
 @NullMarked
 public enum DataFormat {
     TWO_PHASE_COMMIT(2),
@@ -102,13 +102,15 @@ public enum DataFormat {
     /** New shards store a collection in key order although its first shard does not. Earlier releases would not reshard that one. */
     MIXED_LAYOUTS(9),
     /** A resharding recipient can write its documents in key order. An earlier primary would clone those again. */
-    SORTED_CLONES(9);
+    SORTED_CLONES(9),
+    /** Two indexes can differ only in the numbers of their key patterns. Earlier releases could not build the second for a migration. */
+    DISTINCT_KEY_NUMBERS(10);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;
 
     /** The newest version that this release reads and writes. */
-    public static final int LATEST = 9;
+    public static final int LATEST = 10;
 
     private final int since;
 

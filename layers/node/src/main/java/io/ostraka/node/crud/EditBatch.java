@@ -239,7 +239,7 @@ final class EditBatch {
                 return new Step(edit, EditOutcome.NOTHING, null, null, null);
             }
             RawDocument document =
-                    preparer.prepare(collection, statement.upsert().get().get());
+                    preparer.prepareUpsert(collection, statement.upsert().get().get());
             preparer.validate(collection, document, operation);
             return local(
                     collection,

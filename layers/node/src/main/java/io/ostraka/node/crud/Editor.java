@@ -225,7 +225,8 @@ public final class Editor {
                     recorded.session().awaitOrRestart(watch);
                 }
             }
-            return inserter.insert(namespace, List.of(document), true, recorded, operation);
+            return inserter.bypassing(Bypass.EMPTY_TIMESTAMPS)
+                    .insert(namespace, List.of(document), true, recorded, operation);
         }
     }
 

@@ -356,7 +356,7 @@ public final class TransactionWriter {
             selection.checkHintOfNewCollection();
         }
         CollectionEntry entry = writable(namespace);
-        RawDocument document = preparer.prepare(entry, upsert.get().get()).compact();
+        RawDocument document = preparer.prepareUpsert(entry, upsert.get().get()).compact();
         if (!relocates(entry, document)) {
             return new EditOutcome(insert(entry, document));
         }

@@ -37,6 +37,11 @@ public final class DocumentPreparer {
         return NewDocument.prepare(Buckets.normalize(collection, document), ids, timestamps);
     }
 
+    /** Prepares an upsert's document. Its zero timestamps stay, because those of a replacement were filled in when it was parsed. */
+    public RawDocument prepareUpsert(CollectionEntry collection, RawDocument document) {
+        return NewDocument.prepare(Buckets.normalize(collection, document), ids, () -> 0);
+    }
+
     /** Fills in the empty timestamps of a replacement document. */
     public RawDocument fillTimestamps(RawDocument document) {
         return NewDocument.dated(document, timestamps);

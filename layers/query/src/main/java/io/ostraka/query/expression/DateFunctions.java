@@ -212,21 +212,23 @@ final class DateFunctions {
         checkMix(arguments);
         boolean weeks = !Values.isMissing(arguments[8]);
         long[] parts = new long[7];
-        for (int i = 0; i < parts.length; i++) {
+        // As in MongoDB, the first null or invalid part decides: the time of day, then the zone, then the date.
+        for (int i : new int[] {3, 4, 5, 6, 7, 0, 1, 2}) {
             BsonValue given = arguments[weeks && i < 3 ? i + 8 : i];
             if (given.isNull()) {
                 return BsonNull.VALUE;
             }
-            parts[i] = Values.isMissing(given) ? i < 3 ? 1 : 0 : wholePart(given);
+            if (i == parts.length) {
+                var _ = zone(given);
+            } else {
+                parts[i] = Values.isMissing(given) ? i < 3 ? 1 : 0 : wholePart(given);
+            }
         }
         if (parts[0] < 1 || parts[0] > 9_999) {
             throw (weeks ? ISO_WEEK_YEAR_OUT_OF_RANGE : YEAR_OUT_OF_RANGE)
                     .because(
                             "'%s' must evaluate to an integer in the range 1 to 9999, found %d",
                             weeks ? "isoWeekYear" : "year", parts[0]);
-        }
-        if (arguments[7].isNull()) {
-            return BsonNull.VALUE;
         }
         try {
             LocalDate day = weeks

@@ -1,5 +1,6 @@
 package io.ostraka.query.expression;
 
+import io.ostraka.core.bson.CompactValues;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -104,7 +105,7 @@ final class EvaluationMemory implements AutoCloseable {
             return 0;
         }
         if (part == path.length() - 1) {
-            return Decoding.heapBytes(found);
+            return CompactValues.heapBytes(found);
         }
         if (!found.isArray()) {
             return found.isDocument() ? decodedBytes(found.document(), path, part + 1) : 0;

@@ -8,6 +8,7 @@ import static io.ostraka.core.error.ErrorCode.NEEDS_ARRAY_MAP;
 import static io.ostraka.core.error.ErrorCode.NEEDS_ARRAY_REDUCE;
 import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 
+import io.ostraka.core.bson.CompactValues;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -138,7 +139,7 @@ public final class Evaluator {
             return Values.MISSING;
         }
         if (part == path.length() - 1) {
-            return found.value();
+            return CompactValues.decode(found);
         }
         if (found.isDocument()) {
             return field(found.document(), path, part + 1);

@@ -38,8 +38,12 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Substrings;
 import io.ostraka.query.value.Values;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
+import java.time.ZoneOffset;
+import java.time.format.DateTimeFormatter;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.stream.Collectors;
 import org.bson.BsonInt32;
@@ -76,6 +80,9 @@ final class StringFunctions {
             Function.unary("$toLower", value -> new BsonString(cased(text(value), 'A', 32))),
             Function.unary("$toUpper", value -> new BsonString(cased(text(value), 'a', -32))));
 
+    private static final DateTimeFormatter TIMESTAMP_SECONDS =
+            DateTimeFormatter.ofPattern("MMM ppd HH:mm:ss", Locale.ENGLISH).withZone(ZoneOffset.UTC);
+
     private StringFunctions() {}
 
     /** Only letters of ASCII have a case here: the 26 from {@code first} become others. */
@@ -89,7 +96,7 @@ final class StringFunctions {
         return new String(letters);
     }
 
-    /** Null is empty; numbers and dates become text. */
+    /** Null is empty; numbers, dates and timestamps become text. */
     static String text(BsonValue value) {
         return switch (value.getBsonType()) {
             case NULL, UNDEFINED -> "";
@@ -97,6 +104,10 @@ final class StringFunctions {
             case SYMBOL -> value.asSymbol().getSymbol();
             case INT32, INT64, DOUBLE, DECIMAL128 -> NumberText.coerced(value);
             case DATE_TIME -> DateFormat.ISO.format(value.asDateTime().getValue(), DateZone.UTC);
+            case TIMESTAMP ->
+                TIMESTAMP_SECONDS.format(Instant.ofEpochSecond(
+                                Integer.toUnsignedLong(value.asTimestamp().getTime()))) + ":"
+                        + Integer.toUnsignedString(value.asTimestamp().getInc());
             case JAVASCRIPT -> value.asJavaScript().getCode();
             default -> throw NEEDS_STRING.because("can't convert from BSON type %s to String", Values.typeName(value));
         };

@@ -1,7 +1,9 @@
 package io.ostraka.query.index;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.HashVersion;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.query.collation.Collation;
@@ -11,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.function.Function;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -254,6 +257,37 @@ public record IndexDefinition(
 
     /** Whether two definitions are the same index apart from the name. */
     public boolean isSameIndex(IndexDefinition other) {
+        return isEquivalent(other) && (isId() || hasNumbersOf(other.keyPattern));
+    }
+
+    /** Whether the key pattern has the numbers of another with the same fields. 1 and 1.0 are equal, but 1 and 2 are not. */
+    private boolean hasNumbersOf(RawDocument pattern) {
+        for (RawCursor field = keyPattern.cursor(); field.next(); ) {
+            RawCursor other = pattern.find(field.name());
+            if (field.isNumber()
+                    && other != null
+                    && other.isNumber()
+                    && !ValueOrder.equal(field.value(), other.value())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Returns the indexes that a key pattern names: those with its numbers if there are any, or else those with its directions. */
+    public static <T> List<T> withKey(List<T> indexes, Function<T, IndexDefinition> definition, RawDocument pattern) {
+        List<IndexField> wanted = fields(pattern);
+        List<T> alike = indexes.stream()
+                .filter(index -> definition.apply(index).fields.equals(wanted))
+                .toList();
+        List<T> exact = alike.stream()
+                .filter(index -> definition.apply(index).hasNumbersOf(pattern))
+                .toList();
+        return exact.isEmpty() ? alike : exact;
+    }
+
+    /** Whether two indexes have the same entries and options, whatever numbers their key patterns use for the directions. */
+    public boolean isEquivalent(IndexDefinition other) {
         return fields.equals(other.fields)
                 && isId() == other.isId()
                 && uniqueness == other.uniqueness

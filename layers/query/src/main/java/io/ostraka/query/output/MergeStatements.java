@@ -38,6 +38,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class MergeStatements {
+    /** The variable that marks an upsert's supplied document as computed by the server. Its zero timestamps then stay. */
+    public static final String COMPUTED = "suppliedIsComputed";
+
     private final Stage.Merge merge;
     private final List<FieldPath> on;
     private final List<String> onNames;
@@ -135,6 +138,9 @@ public final class MergeStatements {
                     .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));
             Scope scope = new Scope(document, context);
             Variables.evaluate(merge.let(), scope).forEach(statement::put);
+            if (merge.matched() != Stage.Merge.Matched.PIPELINE) {
+                statement.put(COMPUTED, true);
+            }
             statement.close();
             if (upsert) {
                 statement.put("upsertSupplied", true);

@@ -21,6 +21,7 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -134,18 +135,13 @@ final class IndexCandidates {
 
     /** The index that a hint names. @throws io.ostraka.core.error.CommandException 2 if there is none */
     PlannedIndex hinted(RawDocument hint) {
-        for (PlannedIndex index : indexes) {
-            IndexDefinition definition = index.definition();
-            boolean named = hint.firstName().isEmpty();
-            boolean meant = named
-                    ? hint.get("").isString()
-                            && hint.get("").asString().getValue().equals(definition.name())
-                    : IndexDefinition.fields(hint).equals(definition.fields());
-            if (meant && !definition.hidden()) {
-                return index;
-            }
-        }
-        throw Planner.unknownHint(hint);
+        List<PlannedIndex> visible =
+                indexes.stream().filter(index -> !index.definition().hidden()).toList();
+        Stream<PlannedIndex> meant = hint.firstName().isEmpty()
+                ? visible.stream()
+                        .filter(index -> new BsonString(index.definition().name()).equals(hint.get("")))
+                : IndexDefinition.withKey(visible, PlannedIndex::definition, hint).stream();
+        return meant.findFirst().orElseThrow(() -> Planner.unknownHint(hint));
     }
 
     /** Whether the index has every document the filter can match. */

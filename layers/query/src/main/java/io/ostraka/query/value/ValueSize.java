@@ -3,6 +3,7 @@ package io.ostraka.query.value;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 import static io.ostraka.core.error.ErrorCode.OVERFLOW;
 
+import io.ostraka.core.bson.EncodedDocument;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Map;
@@ -123,6 +124,11 @@ public final class ValueSize {
         if (value instanceof MeasuredArray array) {
             descendTo(level + array.size.depth);
             grow(sign * array.size.bytes, sign * array.size.overhead);
+            return;
+        }
+        if (value instanceof EncodedDocument encoded) {
+            long counted = encodedBytes(encoded.raw(), false, level);
+            grow(sign * counted, sign * (encoded.raw().size() + EncodedDocument.OVERHEAD_BYTES - counted));
             return;
         }
         grow(sign * VALUE_BYTES, sign * VALUE_OVERHEAD);

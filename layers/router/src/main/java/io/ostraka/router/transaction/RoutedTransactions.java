@@ -14,11 +14,13 @@ import io.ostraka.router.remote.Threads;
 import java.util.ArrayDeque;
 import java.util.Deque;
 import java.util.LinkedHashMap;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.Function;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -139,6 +141,13 @@ public final class RoutedTransactions {
 
     /** Returns {@code serverStatus.transactions}. */
     public BsonDocument statistics() {
-        return counters.toBson();
+        List<RoutedTransaction> known;
+        synchronized (this) {
+            known = List.copyOf(bySession.values());
+        }
+        long open = known.stream()
+                .filter(each -> !each.isInternal() && each.state().compareTo(RoutedTransaction.State.COMMITTED) < 0)
+                .count();
+        return counters.toBson().append("currentOpen", new BsonInt64(open));
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.router.write;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.request.write.FilteredStatement;
 import io.ostraka.command.request.write.FindAndModifyRequest;
+import io.ostraka.command.request.write.Modification;
 import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -10,6 +11,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
+import io.ostraka.query.output.MergeStatements;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.router.plan.RouterQuery;
 import java.util.Optional;
@@ -147,6 +149,9 @@ final class FilteredWrite {
         }
         RawBuilder supplying = without(Set.of("c", "upsertSupplied")).openDocument("c");
         update.orElseThrow().constants().ifPresent(supplying::elements);
+        if (!(update.orElseThrow().modification() instanceof Modification.Replacement)) {
+            supplying.put(MergeStatements.COMPUTED, true);
+        }
         return supplying
                 .put("new", document)
                 .close()

@@ -8,7 +8,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.ShardedUniqueness;
 import io.ostraka.query.search.SearchIndexChange;
 import io.ostraka.query.value.Values;
@@ -183,10 +182,6 @@ sealed interface ShapeChange {
                     : List.of();
         }
 
-        private static List<IndexField> fields(BsonDocument pattern) {
-            return IndexDefinition.fields(RawDocument.of(pattern));
-        }
-
         private boolean supports(BsonDocument index) {
             return request.splittable()
                     && IndexDefinition.parse(RawDocument.of(index)).supports(request.key());
@@ -213,13 +208,15 @@ sealed interface ShapeChange {
             }
             // A time series hides its own _id index, so the key pattern names the client's.
             boolean hidesId = indexes(shape).stream().anyMatch(index -> index.containsKey(IndexDefinition.SECONDARY));
-            return indexes(shape).stream()
+            List<BsonDocument> listed = indexes(shape).stream()
                     .filter(index -> !(hidesId && isId(index)))
-                    .filter(index -> which.isDocument()
-                            ? fields(index.getDocument("key")).equals(fields(which.asDocument()))
-                            : !isId(index) && !supports(index))
-                    .map(ShapeChange::name)
                     .toList();
+            Stream<BsonDocument> selected = which instanceof BsonDocument key
+                    ? IndexDefinition.withKey(
+                            listed, index -> IndexDefinition.parse(RawDocument.of(index)), RawDocument.of(key))
+                            .stream()
+                    : listed.stream().filter(index -> !isId(index) && !supports(index));
+            return selected.map(ShapeChange::name).toList();
         }
 
         @Override
@@ -275,7 +272,8 @@ sealed interface ShapeChange {
                 shapes.values().stream()
                         .flatMap(shape -> indexes(shape.asDocument()).stream())
                         .filter(index -> change.get("keyPattern") instanceof BsonDocument pattern
-                                ? Drop.fields(pattern).equals(Drop.fields(index.getDocument("key")))
+                                ? IndexDefinition.fields(RawDocument.of(pattern))
+                                        .equals(IndexDefinition.fields(RawDocument.of(index.getDocument("key"))))
                                 : index.get("name").equals(change.get("name")))
                         .forEach(index -> ShardedUniqueness.check(
                                 IndexDefinition.parse(RawDocument.of(index)), request.key(), INVALID_OPTIONS));

@@ -11,6 +11,7 @@ import io.ostraka.core.bson.RawBuilder;
  */
 public record Bypass(boolean validation, boolean emptyTimestamps) {
     public static final Bypass NOTHING = new Bypass(false, false);
+    public static final Bypass EMPTY_TIMESTAMPS = new Bypass(false, true);
 
     static Bypass parse(Fields fields) {
         return new Bypass(

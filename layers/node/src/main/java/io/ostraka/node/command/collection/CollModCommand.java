@@ -24,7 +24,6 @@ import io.ostraka.node.command.support.SnapshotOpener;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.IndexField;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -188,10 +187,7 @@ public final class CollModCommand extends DeclaredCommand<CollModRequest> {
                             "cannot find index %s for ns %s", wanted.name().get(), entry.namespace()));
         }
         RawDocument pattern = wanted.keyPattern().orElseThrow();
-        List<IndexField> fields = IndexDefinition.fields(pattern);
-        List<IndexEntry> found = entry.listedIndexes().stream()
-                .filter(index -> index.definition().fields().equals(fields))
-                .toList();
+        List<IndexEntry> found = IndexDefinition.withKey(entry.listedIndexes(), IndexEntry::definition, pattern);
         if (found.isEmpty()) {
             throw INDEX_NOT_FOUND.because("cannot find index %s for ns %s", pattern, entry.namespace());
         }

@@ -20,8 +20,10 @@ import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
+import io.ostraka.query.timeseries.TimeSeries;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonString;
 
 /**
@@ -61,6 +63,9 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                             shown(entry, request.nameOnly() && request.filter().isEmpty()))
                     .map(memory::hold)
                     .toList();
+            if (candidates(snapshot.catalog(), request).isEmpty()) {
+                shown = namedBuckets(snapshot.catalog(), request).map(List::of).orElse(shown);
+            }
         }
         shown = operation.client().permit().visible(shown).stream()
                 .filter(wanted::test)
@@ -80,6 +85,24 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                 ? catalog.find(request.database() + "." + name.getValue()).stream()
                         .toList()
                 : catalog.ofDatabase(request.database());
+    }
+
+    /** Buckets duplicate their time series, so they are listed only for a tool that asks whether their name exists. */
+    private static Optional<RawDocument> namedBuckets(Catalog catalog, ListCollectionsRequest request) {
+        if (!(request.filter().get("name") instanceof BsonString name)
+                || !name.getValue().startsWith(TimeSeries.BUCKETS_PREFIX)) {
+            return Optional.empty();
+        }
+        return catalog.find(request.database() + "." + name.getValue().substring(TimeSeries.BUCKETS_PREFIX.length()))
+                .filter(CollectionEntry::isTimeSeries)
+                .map(series -> new RawBuilder()
+                        .put("name", name)
+                        .put("type", "collection")
+                        .put("options", ListedOptions.of(series.options()))
+                        .openDocument("info")
+                        .put("readOnly", false)
+                        .close()
+                        .build());
     }
 
     private static RawDocument shown(ReadableCollection entry, boolean nameOnly) {

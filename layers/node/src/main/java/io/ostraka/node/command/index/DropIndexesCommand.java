@@ -17,7 +17,6 @@ import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.query.index.IndexDefinition;
-import io.ostraka.query.index.IndexField;
 import java.util.List;
 
 /**
@@ -53,10 +52,8 @@ public final class DropIndexesCommand extends DeclaredCommand<DropIndexesRequest
 
     private String named(Namespace namespace, RawDocument pattern) {
         CollectionEntry entry = snapshots.catalog().get(namespace);
-        List<IndexField> fields = IndexDefinition.fields(pattern);
         entry.checkIsCollection();
-        List<String> names = entry.listedIndexes().stream()
-                .filter(index -> index.definition().fields().equals(fields))
+        List<String> names = IndexDefinition.withKey(entry.listedIndexes(), IndexEntry::definition, pattern).stream()
                 .map(IndexEntry::name)
                 .distinct()
                 .toList();

@@ -57,11 +57,24 @@ public final class IndexSpecs {
             }
             if (collection.isEmpty() || !collection.get().isInternal(definition)) {
                 checkNoEquivalent(present, definition);
+                checkFormat(present, definition, formatVersion);
             }
             present.add(definition);
             definitions.add(definition);
         }
         return definitions;
+    }
+
+    private static void checkFormat(List<IndexDefinition> present, IndexDefinition wanted, int formatVersion) {
+        if (!DataFormat.DISTINCT_KEY_NUMBERS.isAllowedIn(formatVersion)
+                && present.stream().noneMatch(index -> index.name().equals(wanted.name()) || index.isSameIndex(wanted))
+                && present.stream()
+                        .anyMatch(index -> index.withExpireAfterSeconds(wanted.expireAfterSeconds())
+                                .isEquivalent(wanted))) {
+            throw ErrorCode.INDEX_OPTIONS_CONFLICT.because(
+                    "An index with the directions of %s already exists. A second one needs data format 10; finish the upgrade of this replica set first.",
+                    wanted.keyPattern());
+        }
     }
 
     /** Only a time series can have a second index on {@code _id}. */

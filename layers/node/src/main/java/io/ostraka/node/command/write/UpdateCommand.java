@@ -20,6 +20,7 @@ import io.ostraka.node.transaction.Transactions;
 import io.ostraka.node.write.EditOutcome;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.output.MergeStatements;
 import io.ostraka.query.plan.FindQuery;
 import java.util.List;
 import java.util.Optional;
@@ -121,7 +122,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                                 statement.arrayFilters(),
                                 variables,
                                 statement.upsert(),
-                                statement.supplied(),
+                                supplied(statement, bypass),
                                 bypass,
                                 operation)
                         .with(statement.multi(), statement.within())
@@ -144,11 +145,19 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 variables,
                 statement.multi(),
                 statement.upsert(),
-                statement.supplied(),
+                supplied(statement, bypass),
                 bypass,
                 statement.within(),
                 recorded,
                 operation);
+    }
+
+    private Optional<RawDocument> supplied(UpdateRequest.Statement statement, Bypass bypass) {
+        return statement
+                .supplied()
+                .map(document -> statement.constants().orElseThrow().find(MergeStatements.COMPUTED) == null
+                        ? editors.apply(bypass).dated(document)
+                        : document);
     }
 
     private static Variables variables(UpdateRequest.Statement statement, Variables shared) {

@@ -123,12 +123,14 @@ final class GlobalIndexDdl {
                         && collection.globalUniqueIndexes().isEmpty())) {
             return locally.apply(command);
         }
-        List<IndexDefinition> selected = services.lookup().localIndexes(collection, operation).stream()
+        List<IndexDefinition> all = services.lookup().localIndexes(collection, operation).stream()
                 .map(GlobalIndexDdl::definition)
-                .filter(index -> change.get("keyPattern") instanceof BsonDocument key
-                        ? IndexDefinition.fields(RawDocument.of(key)).equals(index.fields())
-                        : new BsonString(index.name()).equals(change.get("name")))
                 .toList();
+        List<IndexDefinition> selected = change.get("keyPattern") instanceof BsonDocument key
+                ? IndexDefinition.withKey(all, index -> index, RawDocument.of(key))
+                : all.stream()
+                        .filter(index -> new BsonString(index.name()).equals(change.get("name")))
+                        .toList();
         if (selected.size() != 1 || selected.getFirst().isId()) {
             return locally.apply(command);
         }
