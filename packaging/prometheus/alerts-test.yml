@@ -6,6 +6,9 @@ tests:
     input_series:
       - {series: 'up{job="ostraka"}', values: 1+0x30 0+0x30}
       - {series: 'ostraka_problem{code="detached"}', values: _x31 1+0x30}
+      - {series: 'ostraka_problem{code="blockedWrites"}', values: _x31 1+0x30}
+      - {series: 'ostraka_problem{code="overload"}', values: _x31 1+0x30}
+      - {series: 'ostraka_problem{code="missingIndex"}', values: _x31 1+0x30}
       - {series: 'ostraka_certificate_expiry_timestamp_seconds', values: 607200+0x61}
       - {series: 'ostraka_backup_restorable_timestamp_seconds{mode="continuous"}', values: 0+60x10 600+0x50}
       - {series: 'ostraka_replication_primary', values: 1+0x30 0+0x30}
@@ -25,4 +28,4 @@ tests:
       - {series: 'ostraka_disk_size_bytes', values: 100+0x61}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 30m, exp_samples: []}
-      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: "{}", value: 15}]}
+      - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: "{}", value: 18}]}

@@ -12,15 +12,30 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.replica_set }} has no primary"}
       - alert: OstrakaProblem
-        expr: ostraka_problem
+        expr: ostraka_problem{code!~"blockedWrites|overload|missingIndex"}
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "{{ $labels.process }} reports {{ $labels.code }}; see db.serverStatus().health"}
+      - alert: OstrakaBlockedWrites
+        expr: ostraka_problem{code="blockedWrites"}
+        for: 15s
+        labels: {severity: critical}
+        annotations: {summary: "A lock blocks writes on {{ $labels.process }}; see db.serverStatus().health.causes"}
+      - alert: OstrakaOverload
+        expr: ostraka_problem{code="overload"}
+        for: 1m
+        labels: {severity: warning}
+        annotations: {summary: "One workload overloads {{ $labels.process }}; see db.serverStatus().health.causes"}
+      - alert: OstrakaMissingIndex
+        expr: ostraka_problem{code="missingIndex"}
+        for: 5m
+        labels: {severity: warning}
+        annotations: {summary: "A frequent query on {{ $labels.process }} lacks an index; see db.serverStatus().health.causes"}
       - alert: OstrakaCertificateExpiring
         expr: ostraka_certificate_expiry_timestamp_seconds - time() < 7 * 86400
         for: 5m
         labels: {severity: warning}
-        annotations: {summary: "The certificate of {{ $labels.process }} expires within a week"}
+        annotations: {summary: "A certificate or revocation list of {{ $labels.process }} expires within a week; see db.serverStatus().health.firstToExpire"}
       - alert: OstrakaMemberUnreachable
         expr: max by (namespace, job, replica_set) (ostraka_replication_unreachable_members) > 0
         for: 2m

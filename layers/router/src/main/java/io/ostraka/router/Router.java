@@ -9,6 +9,8 @@ import io.ostraka.command.admin.ProcessState;
 import io.ostraka.command.admin.ResourceHistory;
 import io.ostraka.command.admin.Role;
 import io.ostraka.command.admin.Topology;
+import io.ostraka.command.diagnosis.Overload;
+import io.ostraka.command.diagnosis.ProcessPlace;
 import io.ostraka.command.dispatch.AccessControl;
 import io.ostraka.command.dispatch.Admission;
 import io.ostraka.command.dispatch.Command;
@@ -257,6 +259,9 @@ public final class Router implements AutoCloseable {
                 server,
                 new ConnectionPins(
                         services.cursors(), services.gather().transactions().committer()));
+        Overload overload =
+                new Overload(operations, new ProcessPlace(parts.process().host(), true, Optional::empty, () -> false));
+        health.addDiagnosis(overload);
         health.add(ping::problem);
         health.add(() -> services.config().mismatch().map(reason -> Health.Problem.warning("otherCluster", reason)));
         tasks.task("router-ping").interruptible().start(Trigger.NOW, ping);
@@ -268,6 +273,7 @@ public final class Router implements AutoCloseable {
             }
         });
         tasks.housekeeping("housekeeping", () -> {
+            overload.sample();
             ends.expire();
             monitor.traffic().tick();
             resources.tick();

@@ -4,7 +4,6 @@ import io.ostraka.command.admin.Health;
 import io.ostraka.command.admin.Health.Problem;
 import io.ostraka.core.task.TaskScope;
 import java.time.Duration;
-import java.time.Instant;
 import java.util.Optional;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -23,11 +22,12 @@ final class CertificateWatch {
             health.setCertificateExpiry(tls::expiry);
             health.add(() -> tls.reloadFailure().map(reason -> Problem.warning("certificateNotLoaded", reason)));
             health.add(() -> Optional.of(tls.expiry())
-                    .filter(Instant.ofEpochMilli(settings.clock().wallMillis())::isAfter)
+                    .filter(expiry ->
+                            expiry.time().toEpochMilli() < settings.clock().wallMillis())
                     .map(expiry -> Problem.warning(
                             "certificateExpired",
-                            "The TLS certificate expired at " + expiry
-                                    + ", so new connections fail. Replace its file.")));
+                            "New TLS connections fail, because " + expiry.subject() + " expired at " + expiry.time()
+                                    + ". Replace its file.")));
         });
     }
 }

@@ -207,6 +207,12 @@ final class ClusterRole {
         return shard.get() != null && shard.get().identity().isPresent();
     }
 
+    Optional<String> shardName() {
+        return Optional.ofNullable(shard.get())
+                .flatMap(ShardServer::identity)
+                .map(identity -> identity.shard().name());
+    }
+
     /** Returns the connection string of the config servers, if this member is a shard. */
     Optional<String> configServers() {
         return Optional.ofNullable(shard.get())

@@ -8,6 +8,9 @@ import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.admin.Role;
+import io.ostraka.command.diagnosis.BlockedWrites;
+import io.ostraka.command.diagnosis.Overload;
+import io.ostraka.command.diagnosis.ProcessPlace;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.command.dispatch.Usage;
@@ -19,6 +22,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.command.NodeCommands;
+import io.ostraka.node.command.index.MissingIndexes;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
 import io.ostraka.node.disk.Scrubber;
@@ -134,6 +138,8 @@ public final class MemberProcess implements AutoCloseable {
     private final LuceneSearch search;
     private final SynonymCollections synonyms;
     private final ClusterRole cluster;
+    private final Overload overload;
+    private final MissingIndexes missingIndexes;
     private final boolean strictStandalone;
     private volatile Balancer.Limits balancerLimits;
     private volatile Throwable failure;
@@ -179,9 +185,19 @@ public final class MemberProcess implements AutoCloseable {
                 member.set().standalone().makeStrict();
             }
             foundation.operations().showBackground(cluster::running);
+            foundation
+                    .operations()
+                    .showTransactions(() ->
+                            member.transactions().describe(member.snapshots().prepared()));
             member.set().group().watch(foundation::roleChanged);
             foundation.whenSessionEnds(member.transactions()::sessionEnded);
             MemberHealth.addTo(health, settings.kind, member, cluster);
+            ProcessPlace place = new ProcessPlace(foundation.address(), false, cluster::shardName, member::isLeader);
+            health.addDiagnosis(new BlockedWrites(foundation.operations(), place, process.clock()));
+            overload = new Overload(foundation.operations(), place);
+            health.addDiagnosis(overload);
+            missingIndexes = new MissingIndexes(member.snapshots(), member::context, place);
+            health.addDiagnosis(missingIndexes);
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
             ClusterFence fence =
                     new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
@@ -224,7 +240,13 @@ public final class MemberProcess implements AutoCloseable {
         member.startMaintenance();
         CertificateWatch.start(process, member.set()::configuredAddress, foundation.tasks(), health);
         cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
+        foundation
+                .tasks()
+                .task("index-advice")
+                .onPlatformThread()
+                .every(MissingIndexes.INTERVAL, missingIndexes::update);
         foundation.tasks().housekeeping("housekeeping", () -> {
+            overload.sample();
             foundation.runMaintenance();
             member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();

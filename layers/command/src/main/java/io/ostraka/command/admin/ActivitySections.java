@@ -3,6 +3,7 @@ package io.ostraka.command.admin;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandTable;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.Waits;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
@@ -28,7 +29,7 @@ final class ActivitySections {
     static BsonDocument globalLock(Operations operations, CommandTable table, long uptimeNanos) {
         Map<Boolean, List<CommandRequirements.Kind>> byWaiting = operations.all().stream()
                 .collect(Collectors.partitioningBy(
-                        operation -> operation.examined().isWaitingForLock(),
+                        operation -> operation.waits().isWaitingFor(Waits.Kind.LOCK),
                         Collectors.mapping(
                                 operation ->
                                         table.get(operation.command()).needs().kind(),

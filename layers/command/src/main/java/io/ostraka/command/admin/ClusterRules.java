@@ -6,6 +6,7 @@ import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Client;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
@@ -62,9 +63,9 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
     }
 
     @Override
-    public Optional<RawDocument> apply(String database, RawDocument request) {
+    public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
 
-        Optional<RawDocument> ruled = queries.apply(database, request);
+        Optional<RawDocument> ruled = queries.apply(database, request, client);
         long millis = parameters.readMaxTimeMillis();
         if (millis == 0 || !READS.contains(request.firstName()) || request.find("maxTimeMS") != null) {
             return ruled;
@@ -79,7 +80,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
 
     @Override
     public void checkWrite(String database) {
-        if (parameters.writesBlocked() && !QuerySettings.OWN_DATABASES.contains(database)) {
+        if (parameters.writesBlocked() && !INTERNAL_DATABASES.contains(database)) {
             throw USER_WRITES_BLOCKED.because("User writes blocked by setUserWriteBlockMode");
         }
     }

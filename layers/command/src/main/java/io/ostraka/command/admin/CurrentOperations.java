@@ -1,41 +1,34 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.command.dispatch.Secrets;
+import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.LockHolder;
+import io.ostraka.core.operation.OpenTransaction;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.server.WireServer;
-import java.time.Instant;
-import java.time.ZoneOffset;
-import java.time.format.DateTimeFormatter;
 import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import org.bson.BsonValue;
 
 /** Describes running operations for {@code currentOp} and {@code $currentOp}. */
 public final class CurrentOperations {
     /** Marks a router's operation that MongoDB would run on the shards. */
     public static final String ON_ROUTER = "runsOnRouter";
-
-    private static final int SHOWN_BYTES = 8192;
-    private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
-                    "yyyy-MM-dd'T'HH:mm:ss.SSSxxx", Locale.ROOT)
-            .withZone(ZoneOffset.UTC);
 
     private final ProcessInfo process;
     private final Operations operations;
@@ -50,14 +43,25 @@ public final class CurrentOperations {
         this.clock = clock;
     }
 
-    /** Lists the operations, and optionally idle connections and the process's own tasks. */
-    public List<RawDocument> documents(boolean idleConnections) {
+    /** Lists the operations. Idle connections come with the process's own tasks, and idle sessions are open transactions. */
+    public List<RawDocument> documents(boolean idleConnections, boolean idleSessions) {
+        Map<LockHolder.Session, OpenTransaction> transactions = new LinkedHashMap<>();
+        operations.transactions().forEach(transaction -> transactions.put(transaction.session(), transaction));
+        Set<LockHolder.Session> running = new HashSet<>();
         List<RawDocument> all = new ArrayList<>();
         Set<Long> busy = new HashSet<>();
         for (Operation operation : operations.all()) {
             busy.add(operation.client().connectionId());
-            all.add(active(operation));
+            Optional<LockHolder.Session> session = transactionOf(operation);
+            session.ifPresent(running::add);
+            all.add(active(operation, session.map(transactions::get)));
         }
+        transactions.forEach((session, transaction) -> {
+            if (idleSessions
+                    && (transaction.holder().kind() == LockHolder.Kind.PREPARED || !running.contains(session))) {
+                all.add(idle(transaction));
+            }
+        });
         List<BsonDocument> background = new ArrayList<>(operations.background());
         if (idleConnections) {
             background.addAll(operations.tasks());
@@ -80,18 +84,41 @@ public final class CurrentOperations {
         return all;
     }
 
-    private RawDocument active(Operation operation) {
+    private static Optional<LockHolder.Session> transactionOf(Operation operation) {
+        return operation
+                .options()
+                .lsid()
+                .filter(_ -> operation.isInTransaction())
+                .map(lsid -> new LockHolder.Session(
+                        lsid, operation.options().txnNumber().orElseThrow()));
+    }
+
+    private RawDocument idle(OpenTransaction transaction) {
+        return new RawBuilder()
+                .put("type", "idleSession")
+                .put("host", process.host())
+                .put("desc", "inactive transaction")
+                .elements(OperationDescription.client(transaction.holder().client()))
+                .put("lsid", Sessions.withUser(transaction.session().lsid()))
+                .put("transaction", OperationDescription.transaction(transaction, clock.wallMillis()))
+                .put("waitingForLock", false)
+                .put("active", false)
+                .build();
+    }
+
+    private RawDocument active(Operation operation, Optional<OpenTransaction> transaction) {
         long micros = Math.max(0, (clock.nanos() - operation.startedNanos()) / 1000);
-        String namespace = namespace(operation);
         RawBuilder row = begin(operation.client())
                 .put("active", true)
                 .put("opid", (int) operation.id())
                 .put("secs_running", micros / 1_000_000)
                 .put("microsecs_running", micros)
-                .put("op", kind(operation.command()))
-                .put("ns", namespace.substring(0, Math.min(namespace.length(), SHOWN_BYTES)));
+                .put("op", OperationDescription.kind(operation.command()))
+                .put("ns", OperationDescription.namespace(operation));
         operation.options().lsid().ifPresent(lsid -> row.put("lsid", Sessions.withUser(lsid)));
-        if (operation.isInTransaction()) {
+        if (transaction.isPresent()) {
+            row.put("transaction", OperationDescription.transaction(transaction.get(), clock.wallMillis()));
+        } else if (operation.isInTransaction()) {
             row.openDocument("transaction")
                     .openDocument("parameters")
                     .put("txnNumber", operation.options().txnNumber().orElseThrow())
@@ -100,22 +127,17 @@ public final class CurrentOperations {
                     .close();
         }
         row.put("redacted", false)
-                .put("command", shown(operation.database(), operation.request(), operation.comment()));
+                .put("command", OperationDescription.command(operation))
+                .elements(OperationDescription.work(operation));
         OperationStats examined = operation.examined();
-        if (examined.isAny()) {
-            row.put("planSummary", examined.plan());
-        }
         examined.cursor()
                 .ifPresent(cursor -> row.openDocument("cursor")
                         .put("cursorId", cursor.id())
                         .put("noCursorTimeout", cursor.noTimeout())
                         .put(
                                 "originatingCommand",
-                                shown(
-                                        operation.database(),
-                                        cursor.originatingCommand(),
-                                        Optional.ofNullable(
-                                                cursor.originatingCommand().get("comment"))))
+                                OperationDescription.originatingCommand(operation)
+                                        .orElseThrow())
                         .put("operationUsingCursorId", operation.id())
                         .close());
         if (examined.isInPlaceOfShards()) {
@@ -133,63 +155,32 @@ public final class CurrentOperations {
         });
         // An operation keeps its snapshot, so it never yields in MongoDB's sense.
         return row.put("numYields", 0)
-                .put("waitingForLock", operation.examined().isWaitingForLock())
+                .elements(OperationDescription.waiting(operation))
                 .build();
     }
 
-    /** A long command keeps its comment, by which tools find it. */
-    private static RawDocument shown(String database, RawDocument request, Optional<BsonValue> comment) {
-        RawBuilder shown = request.size() <= SHOWN_BYTES
-                ? new RawBuilder().elements(request)
-                : new RawBuilder().put("$truncated", request.firstName() + " of " + request.size() + " bytes");
-        comment.filter(_ -> request.size() > SHOWN_BYTES || request.find("comment") == null)
-                .map(value -> new RawBuilder().put("comment", value).build())
-                .filter(field -> field.size() <= SHOWN_BYTES)
-                .ifPresent(shown::elements);
-        return Secrets.maskCredentials(database, shown.build());
-    }
-
     private RawBuilder begin(Client client) {
-        RawBuilder row = new RawBuilder()
+        return new RawBuilder()
                 .put("type", "op")
                 .put("host", process.host())
                 .put("desc", client.connectionId() == 0 ? client.remote() : "conn" + client.connectionId())
-                .put("connectionId", client.shownConnectionId())
-                .put("client", client.remote());
-        client.user().effective().ifPresent(user -> row.put("effectiveUsers", user.toBson()));
-        client.appName().ifPresent(name -> row.put("appName", name));
-        client.metadata().ifPresent(metadata -> row.put("clientMetadata", metadata));
-        return row.put("currentOpTime", now())
+                .elements(OperationDescription.client(client))
+                .put("currentOpTime", now())
                 .put("isFromUserConnection", client.connectionId() != 0)
                 .put("threaded", true);
     }
 
     private String now() {
-        return TIME.format(Instant.ofEpochMilli(clock.wallMillis()));
+        return OperationDescription.time(clock.wallMillis());
     }
 
-    private static String kind(String command) {
-        return switch (command) {
-            case "getMore" -> "getmore";
-            case "insert", "update" -> command;
-            case "delete" -> "remove";
-            case "find" -> "query";
-            default -> "command";
-        };
-    }
-
-    private static String namespace(Operation operation) {
-        if (operation.command().equals("getMore") && operation.request().get("collection") instanceof BsonString name) {
-            return operation.database() + "." + name.getValue();
-        }
-        RawCursor own = operation.request().cursor();
-        boolean named = own.next() && own.typeByte() == 0x02;
-        return operation.database() + "." + (named ? own.string() : "$cmd");
-    }
-
-    /** Reads a boolean option of the {@code $currentOp} stage. */
+    /** Reads a boolean option of the {@code $currentOp} stage that is false by default. */
     public static boolean flag(BsonDocument options, String name) {
-        if (options.get(name, BsonBoolean.FALSE) instanceof BsonBoolean value) {
+        return flag(options, name, false);
+    }
+
+    public static boolean flag(BsonDocument options, String name, boolean byDefault) {
+        if (options.get(name, BsonBoolean.valueOf(byDefault)) instanceof BsonBoolean value) {
             return value.getValue();
         }
         throw ErrorCode.FAILED_TO_PARSE.because(

@@ -1,10 +1,11 @@
 package io.ostraka.command.admin;
 
-import java.time.Instant;
+import io.ostraka.wire.tls.Expiry;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -26,15 +27,46 @@ public final class Health {
         }
     }
 
+    /** The field with the {@link Cause}s by problem code. Only users with the {@code inprog} action may see it. */
+    public static final String CAUSES = "causes";
+
+    /**
+     * The clients or queries behind a problem, and how to end it.
+     *
+     * @param command for mongosh
+     * @param revert undoes the command; empty if nothing can
+     */
+    public record Cause(String title, String detail, String command, String revert) {
+        BsonDocument toBson() {
+            BsonDocument cause = new BsonDocument("title", new BsonString(title))
+                    .append("detail", new BsonString(detail))
+                    .append("command", new BsonString(command));
+            return revert.isEmpty() ? cause : cause.append("revert", new BsonString(revert));
+        }
+    }
+
+    /** Finds the causes of a problem that clients create. It must be thread-safe, and must not wait. */
+    public interface Diagnosis {
+        /** The problem that exists while there are causes. Its message names no client or query. */
+        Problem problem();
+
+        List<Cause> causes();
+    }
+
+    private final List<Diagnosis> diagnoses = new CopyOnWriteArrayList<>();
     private final List<Supplier<Optional<Problem>>> checks = new CopyOnWriteArrayList<>();
-    private volatile Supplier<Optional<Instant>> certificateExpiry = Optional::empty;
+    private volatile Supplier<Optional<Expiry>> certificateExpiry = Optional::empty;
 
     /** Adds a check, which must not contact other processes. */
     public void add(Supplier<Optional<Problem>> check) {
         checks.add(check);
     }
 
-    public void setCertificateExpiry(Supplier<Instant> expiry) {
+    public void addDiagnosis(Diagnosis diagnosis) {
+        diagnoses.add(diagnosis);
+    }
+
+    public void setCertificateExpiry(Supplier<Expiry> expiry) {
         certificateExpiry = () -> Optional.of(expiry.get());
     }
 
@@ -58,9 +90,26 @@ public final class Health {
         BsonDocument section = new BsonDocument(
                         "ready", BsonBoolean.valueOf(problems.stream().noneMatch(Problem::blocksReadiness)))
                 .append("problems", messages);
+        BsonDocument causes = new BsonDocument();
+        for (Diagnosis diagnosis : diagnoses) {
+            List<BsonDocument> found =
+                    diagnosis.causes().stream().map(Cause::toBson).toList();
+            if (!found.isEmpty()) {
+                messages.put(
+                        diagnosis.problem().code(),
+                        new BsonString(diagnosis.problem().message()));
+                causes.put(diagnosis.problem().code(), new BsonArray(found));
+            }
+        }
+        if (!causes.isEmpty()) {
+            section.put(CAUSES, causes);
+        }
         certificateExpiry
                 .get()
-                .ifPresent(expiry -> section.append("certificateExpiresAt", new BsonDateTime(expiry.toEpochMilli())));
+                .ifPresent(expiry -> section.append(
+                                "certificateExpiresAt",
+                                new BsonDateTime(expiry.time().toEpochMilli()))
+                        .append("firstToExpire", new BsonString(expiry.subject())));
         return section;
     }
 }

@@ -70,7 +70,7 @@ final class OperationCommands {
         }
         Predicate<RawDocument> wanted = filters.apply(conditions.build());
         BsonArray rows = new BsonArray();
-        operation.client().permit().visible(current.documents(fields.bool("$all", false))).stream()
+        operation.client().permit().visible(current.documents(fields.bool("$all", false), true)).stream()
                 .filter(wanted)
                 .forEach(row -> rows.add(row.toBson()));
         BsonDocument reply = new BsonDocument("inprog", rows);

@@ -3,14 +3,17 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
 
+import io.ostraka.command.dispatch.CommandShape;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -24,7 +27,7 @@ import org.bson.BsonValue;
  * Index hints and rejections by query shape.
  *
  * <pre>
- * { setQuerySettings: { find | distinct | aggregate: …, $db } | hash, settings: { indexHints?, reject?, queryFramework?, comment? } }
+ * { setQuerySettings: { find | distinct | aggregate: …, $db } | hash, settings: { indexHints?, reject?, rejectFrom?, acceptFrom?, queryFramework?, comment? } }
  *   →  { queryShapeHash, settings, representativeQuery? }
  * { removeQuerySettings: query | hash }  →  { }
  * { aggregate: 1, pipeline: [ { $querySettings: { showDebugQueryShape? } } ], cursor: {} }
@@ -38,8 +41,11 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
     /** The size limit of all settings, which share one document. */
     private static final int BYTES_MAX = 8 << 20;
 
-    /** Internal databases, which cannot have query settings. */
-    static final Set<String> OWN_DATABASES = Set.of("admin", "config", "local");
+    /** The setting that rejects a shape only for one user and application. It is stored as a list. Earlier releases ignore it. */
+    public static final String REJECT_FROM = "rejectFrom";
+
+    /** Removes an entry from {@link #REJECT_FROM}. */
+    public static final String ACCEPT_FROM = "acceptFrom";
 
     private static final Set<String> FRAMEWORKS = Set.of("classic", "sbe");
 
@@ -62,14 +68,14 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
 
         private static Wanted of(Fields fields, Optional<BsonDocument> settings) {
             BsonValue own = fields.own();
-            if (own.isString() && own.asString().getValue().matches("[0-9A-F]{64}")) {
-                return new Wanted(own.asString().getValue(), Optional.empty(), settings);
+            if (own.isString() && own.asString().getValue().matches("\\p{XDigit}{64}")) {
+                return new Wanted(own.asString().getValue().toUpperCase(Locale.ROOT), Optional.empty(), settings);
             }
             if (!own.isDocument() || !(own.asDocument().get("$db") instanceof BsonString database)) {
                 throw BAD_VALUE.because(
                         "Query settings require a find, distinct or aggregate command with $db, or a queryShapeHash");
             }
-            if (OWN_DATABASES.contains(database.getValue())) {
+            if (QueryRules.INTERNAL_DATABASES.contains(database.getValue())) {
                 throw ErrorCode.location(
                         8584900, "query settings cannot be set for queries on %s", database.getValue());
             }
@@ -85,6 +91,10 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
                 boolean good = switch (name) {
                     case "indexHints" -> hints(value).stream().allMatch(Wanted::isHint);
                     case "reject" -> value.isBoolean();
+                    case REJECT_FROM, ACCEPT_FROM ->
+                        value instanceof BsonDocument client
+                                && Set.of("appName", "user").containsAll(client.keySet())
+                                && client.values().stream().allMatch(BsonValue::isString);
                     case "queryFramework" ->
                         value.isString() && FRAMEWORKS.contains(value.asString().getValue());
                     case "comment" -> true;
@@ -93,7 +103,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
                 if (!good) {
                     throw BAD_VALUE.because(
                             "'settings' accepts indexHints: [{ns: {db, coll}, allowedIndexes: […]}], reject: true or "
-                                    + "false, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
+                                    + "false, rejectFrom and acceptFrom: {appName, user}, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
                             name, value);
                 }
             });
@@ -113,7 +123,7 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
         return value instanceof BsonArray array ? array : new BsonArray(List.of(value));
     }
 
-    /** Applies a change. Throws BadValue for an unknown hash or empty settings. */
+    /** Applies a change. Throws if it would leave empty settings, unless it lifts a rejection of one client. */
     public QuerySettings with(Wanted wanted) {
         Map<String, BsonDocument> changed = new LinkedHashMap<>(byHash);
         if (wanted.settings().isEmpty()) {
@@ -121,14 +131,14 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             return new QuerySettings(changed);
         }
         BsonDocument before = byHash.get(wanted.hash());
-        if (before == null && wanted.query().isEmpty()) {
-            throw BAD_VALUE.because(
-                    "Query shape %s has no settings. Specify the query instead of its hash.", wanted.hash());
-        }
         BsonDocument settings = before == null
                 ? new BsonDocument()
                 : before.getDocument("settings").clone();
-        settings.putAll(wanted.settings().get());
+        wanted.settings().get().forEach((name, value) -> change(settings, name, value));
+        if (settings.isEmpty() && wanted.settings().get().containsKey(ACCEPT_FROM)) {
+            changed.remove(wanted.hash());
+            return new QuerySettings(changed);
+        }
         if (BsonBoolean.FALSE.equals(settings.get("reject"))) {
             settings.remove("reject");
         }
@@ -150,6 +160,32 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             throw BAD_VALUE.because("Query settings exceed the limit of %d MB; remove some first", BYTES_MAX >> 20);
         }
         return all;
+    }
+
+    private static void change(BsonDocument settings, String name, BsonValue value) {
+        if (!name.equals(REJECT_FROM) && !name.equals(ACCEPT_FROM)) {
+            settings.put(name, value);
+            return;
+        }
+        BsonString none = new BsonString("");
+        BsonDocument client = client(
+                value.asDocument().getString("appName", none).getValue(),
+                value.asDocument().getString("user", none).getValue());
+        BsonArray rejected = settings.getArray(REJECT_FROM, new BsonArray());
+        rejected.remove(client);
+        if (name.equals(REJECT_FROM)) {
+            rejected.add(client);
+        }
+        if (rejected.isEmpty()) {
+            settings.remove(REJECT_FROM);
+        } else {
+            settings.put(REJECT_FROM, rejected);
+        }
+    }
+
+    /** Identifies a client for {@link #REJECT_FROM}. A name is empty if the client has none. */
+    public static BsonDocument client(String appName, String user) {
+        return new BsonDocument("appName", new BsonString(appName)).append("user", new BsonString(user));
     }
 
     /** Stored as an array, because top-level field names cannot start with a dollar sign. */
@@ -188,8 +224,8 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
     }
 
     /** Returns the request with its settings added, or empty if it has none. */
-    Optional<RawDocument> apply(String database, RawDocument request) {
-        if (byHash.isEmpty() || OWN_DATABASES.contains(database)) {
+    Optional<RawDocument> apply(String database, RawDocument request, Client client) {
+        if (byHash.isEmpty() || QueryRules.INTERNAL_DATABASES.contains(database)) {
             return Optional.empty();
         }
         if ("explain".equals(request.firstName()) && request.find("explain").isDocument()) {
@@ -208,7 +244,9 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
             });
         }
         return settings(database, request).map(settings -> {
-            if (BsonBoolean.TRUE.equals(settings.get("reject"))) {
+            if (BsonBoolean.TRUE.equals(settings.get("reject"))
+                    || settings.getArray(REJECT_FROM, new BsonArray())
+                            .contains(client(client.appName().orElse(""), client.userName()))) {
                 throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
             }
             return carrying(request, settings);
@@ -222,9 +260,12 @@ public record QuerySettings(Map<String, BsonDocument> byHash) {
     }
 
     private static RawDocument carrying(RawDocument command, BsonDocument settings) {
+        // A client sees these settings in explain, and must not learn the names of others.
+        BsonDocument shown = settings.clone();
+        shown.remove(REJECT_FROM);
         return new RawBuilder(command.size() + 256)
                 .elements(command)
-                .put(QueryRules.FIELD, settings)
+                .put(QueryRules.FIELD, shown)
                 .build();
     }
 

@@ -80,6 +80,9 @@ final class ServerStatusCommand extends DeclaredCommand<ServerStatusCommand.Requ
             if (!request.left().contains(name)) {
                 BsonValue numbers =
                         request.histograms() && name.equals("opLatencies") ? latencyHistograms.get() : section.get();
+                if (name.equals("health") && !operation.client().permit().mayListOperations()) {
+                    numbers.asDocument().remove(Health.CAUSES);
+                }
                 boolean none = numbers.isDocument()
                         && numbers.asDocument().isEmpty(); // Some sections exist only on a primary.
                 if (!none) {

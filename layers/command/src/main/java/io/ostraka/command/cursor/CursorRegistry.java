@@ -30,6 +30,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
+import java.util.function.Supplier;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -150,6 +151,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         operation.memory().expect(entry.workingBytes);
         entry.take(id, operation);
         operation.examined().continues(new OperationStats.Cursor(id, entry.opened, entry.noTimeout));
+        operation.examined().setShapeHash(entry.shapeHash);
         if (entry.inPlaceOfShards) {
             operation.examined().markInPlaceOfShards();
         }
@@ -289,6 +291,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final Optional<RawDocument> lsid;
         private final OptionalLong transaction;
         private final RawDocument opened;
+        private final Supplier<Optional<String>> shapeHash;
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
@@ -314,6 +317,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             this.lsid = opener.options().lsid();
             this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
             this.opened = opener.request();
+            shapeHash = opener.examined().shapeHash();
             this.noTimeout = noTimeout;
             timeLimited = limitsAllBatches(opener);
             nanosLeft = opener.deadline().nanosLeft();

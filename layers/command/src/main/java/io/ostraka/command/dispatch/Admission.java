@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Waits;
 import io.ostraka.core.time.RunPermits;
 import io.ostraka.core.time.Timeouts;
 import java.util.concurrent.Semaphore;
@@ -91,6 +92,13 @@ public final class Admission {
         if (permits.tryAcquire()) {
             return;
         }
+        var _ = operation.waits().during(Waits.Kind.ADMISSION, "", () -> {
+            await(permits, operation);
+            return true;
+        });
+    }
+
+    private static void await(Semaphore permits, Operation operation) {
         Deadline deadline = operation.deadline().atMost(Timeouts.ADMISSION.millis());
         try {
             while (!permits.tryAcquire(deadline.atMost(KILL_CHECK_MILLIS).nanosLeft(), TimeUnit.NANOSECONDS)) {

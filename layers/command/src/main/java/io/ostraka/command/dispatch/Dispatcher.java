@@ -23,6 +23,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
@@ -38,7 +39,9 @@ import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
+import org.bson.BsonString;
 import org.bson.BsonTimestamp;
+import org.bson.BsonType;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -280,13 +283,15 @@ public final class Dispatcher {
             memory.start(Ceiling.LOGIN, MemoryUse.UNAUTHENTICATED, charged, clock, (_, _) -> {});
             return;
         }
-        memory.start(
-                Ceiling.ofWork(client.ofCluster(), internal || message.isInTransaction()),
-                client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED,
-                parsedBytes,
-                clock,
-                (admitted, nanos) ->
-                        queued(name, message.body(), client, killed).waitFor(admitted, nanos));
+        try (QueuedRequest queued = new QueuedRequest(
+                operations, command.isPresent(), () -> queued(name, message.body(), client, killed))) {
+            memory.start(
+                    Ceiling.ofWork(client.ofCluster(), internal || message.isInTransaction()),
+                    client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED,
+                    parsedBytes,
+                    clock,
+                    queued);
+        }
     }
 
     /** Represents a request that has not been parsed yet, so that its time limit and cancellation end its wait. */
@@ -295,12 +300,15 @@ public final class Dispatcher {
         long millis = limit != null && limit.isNumber()
                 ? Math.min(Integer.MAX_VALUE, limit.value().asNumber().longValue())
                 : 0;
+        RawCursor first = body.cursor();
         return new Operation(
-                0,
+                operations.nextId(),
                 client,
                 name,
-                RawDocument.EMPTY,
-                Operation.Options.of("admin"),
+                first.next() && first.type() == BsonType.STRING && first.valueSize() <= Namespace.MAX_BYTES
+                        ? new RawBuilder().element(first).build()
+                        : RawDocument.EMPTY,
+                Operation.Options.of(body.get("$db") instanceof BsonString database ? database.getValue() : "admin"),
                 deadline(millis),
                 clock.nanos(),
                 killed,
@@ -341,8 +349,9 @@ public final class Dispatcher {
                 client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options(), waiter);
         // Stateless commands such as hello must work without reading stored settings.
         boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
-        Optional<RawDocument> changed =
-                ruled ? rules.apply(own.database(), completed.orElse(sent)).or(() -> completed) : completed;
+        Optional<RawDocument> changed = ruled
+                ? rules.apply(own.database(), completed.orElse(sent), client).or(() -> completed)
+                : completed;
         RawDocument body = changed.orElse(sent);
         GenericFields generic = changed.map(GenericFields::parse).orElse(own);
         String database = generic.database();
@@ -376,6 +385,9 @@ public final class Dispatcher {
                 new CompletableFuture<>(),
                 writes);
         WriteIds.assign(command, operation, time);
+        if (command.is(CommandTrait.QUERY)) {
+            operation.examined().setShapeHash(new ShapeHash(database, body, client.ofCluster()));
+        }
         var _ = killed.thenAccept(reason -> {
             if (!operation.outlivesClient()) {
                 operation.kill(reason);
@@ -587,6 +599,9 @@ public final class Dispatcher {
     private static String namespace(Command<?> command, RawDocument body, String database) {
         if (command.needs().isClusterWide()) {
             return "";
+        }
+        if (command.name().equals("getMore") && body.get("collection") instanceof BsonString collection) {
+            return database + "." + collection.getValue();
         }
         RawCursor own = body.cursor();
         boolean named =

@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.User;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
@@ -92,9 +91,12 @@ record ProfileEntry(
     }
 
     RawDocument toRaw() {
-        RawBuilder entry =
-                new RawBuilder(1_024).put("op", kind(operation.command())).put("ns", ns());
+        RawBuilder entry = new RawBuilder(1_024)
+                .put("op", OperationDescription.kind(operation.command()))
+                .put("ns", ns());
         command(entry);
+        OperationDescription.originatingCommand(operation)
+                .ifPresent(request -> entry.put("originatingCommand", request));
         entry.elements(counters());
         reply.ifPresent(answer -> entry.put("responseLength", answer.size()));
         entry.put("protocol", "op_msg");
@@ -110,36 +112,13 @@ record ProfileEntry(
     RawDocument counters() {
         RawBuilder entry = new RawBuilder();
         cursor(entry);
-        OperationStats examined = operation.examined();
-        if (examined.isAny()) {
-            entry.put("planSummary", examined.plan())
-                    .put("keysExamined", examined.keys())
-                    .put("docsExamined", examined.documents());
-            if (examined.sorts()) {
-                entry.put("hasSortStage", true);
-            }
-        }
+        entry.elements(OperationDescription.work(operation));
         reply.ifPresent(answer -> counts(entry, operation.command(), answer));
         return entry.build();
     }
 
-    private static String kind(String command) {
-        return switch (command) {
-            case "find" -> "query";
-            case "insert", "update" -> command;
-            case "delete" -> "remove";
-            case "getMore" -> "getmore";
-            default -> "command";
-        };
-    }
-
     String ns() {
-        RawCursor collection =
-                operation.command().equals("getMore") ? operation.request().find("collection") : null;
-        String about = collection != null && collection.typeByte() == 0x02
-                ? operation.database() + "." + collection.string()
-                : namespace;
-        return about.indexOf('.') < 0 ? operation.database() + ".$cmd" : about;
+        return namespace.indexOf('.') < 0 ? operation.database() + ".$cmd" : namespace;
     }
 
     /** A single update or delete is shown by itself, as in MongoDB, unless that would lose its filter or variables. */
@@ -226,6 +205,6 @@ record ProfileEntry(
         operation.client().appName().ifPresent(name -> entry.put("appName", name));
         User user = operation.client().user().effective().orElse(User.NOBODY);
         return entry.put("allUsers", user.toBson())
-                .put("user", user.name().isEmpty() ? "" : user.name() + "@" + user.database());
+                .put("user", operation.client().userName());
     }
 }

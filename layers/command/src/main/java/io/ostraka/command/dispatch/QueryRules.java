@@ -1,8 +1,10 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonTimestamp;
 
 /** Applies cluster-wide settings to client requests. Must be thread-safe and fast. */
@@ -10,9 +12,12 @@ public interface QueryRules {
     /** The request field that carries query settings to the shards. */
     String FIELD = "querySettings";
 
+    /** The databases to which neither query settings nor write blocks apply. */
+    Set<String> INTERNAL_DATABASES = Set.of("admin", "config", "local");
+
     QueryRules NONE = new QueryRules() {
         @Override
-        public Optional<RawDocument> apply(String database, RawDocument request) {
+        public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
             return Optional.empty();
         }
 
@@ -21,7 +26,7 @@ public interface QueryRules {
     };
 
     /** Returns the request with its settings added, or empty if it has none. May throw QueryRejectedBySettings. */
-    Optional<RawDocument> apply(String database, RawDocument request);
+    Optional<RawDocument> apply(String database, RawDocument request, Client client);
 
     /** Throws UserWritesBlocked if user writes are blocked. */
     void checkWrite(String database);

@@ -197,6 +197,13 @@ public final class SlowOperations {
                 .ifPresent(cursor ->
                         attributes.append("originatingCommand", shown(operation, cursor.originatingCommand())));
         attributes.putAll(ended.counters().toBson());
+        // The profiler omits the holder, because its readers need not have the inprog action.
+        operation
+                .waits()
+                .longestBlocker()
+                .ifPresent(holder -> attributes.append(
+                        OperationDescription.BLOCKED_BY,
+                        OperationDescription.holder(holder).toBson()));
         ended.inserted().ifPresent(count -> attributes.append("ninserted", new BsonInt64(count)));
         if (command.omittedStatements() > 0) {
             attributes.append("omittedStatements", new BsonInt32(command.omittedStatements()));

@@ -112,6 +112,7 @@ public final class Usage {
             // A drop is recorded after it has removed the row.
             if (!perCollection
                     || command.name().equals("drop")
+                    || namespace.contains(".$cmd")
                     || rows.size() >= NAMESPACES
                     || namespace.length() > Namespace.MAX_BYTES) {
                 return;

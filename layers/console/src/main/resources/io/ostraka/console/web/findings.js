@@ -18,7 +18,7 @@ import {
   time,
 } from "./view.js";
 
-export const isCritical = ({ code }) => code === "noPrimary" || code === "memberDown";
+export const isCritical = ({ code }) => ["noPrimary", "memberDown", "blockedWrites"].includes(code);
 
 /** Names what an item concerns. The entries of a global index appear under their collection. */
 export const subject = ({ ns, globalIndex }, name = ns) => [name, globalIndex && muted(` global index ${globalIndex}`)];
@@ -28,7 +28,9 @@ export function problemCard(problem) {
     `section.card.problem.${isCritical(problem) ? "critical" : "warning"}`,
     row(element("h2", problem.title), problem.ns && push(collectionLink(problem.ns))),
     element("p", problem.detail),
+    problem.hosts && element("p.muted", `Reported by ${problem.hosts.join(", ")}.`),
     problem.command && command(problem.command),
+    problem.revert && [element("p.muted", "To revert it:"), command(problem.revert)],
   );
 }
 

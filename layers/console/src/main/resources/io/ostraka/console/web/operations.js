@@ -4,6 +4,22 @@ import { micros } from "./charts.js";
 import { Panel, run } from "./panel.js";
 import { badge, card, command, element, memberLink, missingNote, muted, row, table } from "./view.js";
 
+function waitBadge({ waitingFor, waitingForLock }) {
+  const type = waitingFor?.type ?? (waitingForLock && "lock");
+  return type && badge(`${type}\u00a0wait`, type === "shard" ? "muted" : "warning");
+}
+
+function notes({ progress, planSummary, queryShapeHash, waitingFor, blockedBy }) {
+  const holder = blockedBy && [blockedBy.appName, blockedBy.client].filter(Boolean).join(" at ");
+  return [
+    progress,
+    waitingFor?.type === "shard" && `Waiting for ${waitingFor.resource}.`,
+    blockedBy && `Blocked by the ${blockedBy.type} of ${holder}, which is ${blockedBy.seconds} s old.`,
+    planSummary,
+    queryShapeHash && `Shape ${queryShapeHash.slice(0, 16)}…`,
+  ].filter(Boolean);
+}
+
 /** Lists the operations of a clusterOperations reply that a function selects. */
 export function operationsCard({ operations, more, missingMembers }, selects, title = "Running operations") {
   const rows = operations
@@ -12,9 +28,13 @@ export function operationsCard({ operations, more, missingMembers }, selects, ti
     .map((operation) => [
       [
         element("p", operation.micros === undefined ? "–" : micros(operation.micros)),
-        operation.waitingForLock && badge("lock\u00a0wait", "warning"),
+        waitBadge(operation),
       ],
-      [element("p", subject(operation)), element("code", operation.command), element("p.muted", operation.progress)],
+      [
+        element("p", subject(operation)),
+        element("code", operation.command),
+        notes(operation).map((note) => element("p.muted", note)),
+      ],
       [element("p", memberLink(operation.host)), muted(operation.shard ?? "router")],
       [element("p", operation.appName), muted([...operation.users, operation.client].filter(Boolean).join(", "))],
       operation.killCommand && command(operation.killCommand),

@@ -55,6 +55,25 @@ public record Client(
                 .map(name -> name.asString().getValue());
     }
 
+    /** Returns the address of the application, also if a router sent the request. */
+    public String originalAddress() {
+        return metadata.filter(_ -> ofCluster)
+                .map(document -> document.find("mongos"))
+                .filter(RawCursor::isDocument)
+                .map(router -> router.document().get("client"))
+                .filter(BsonValue::isString)
+                .map(address -> address.asString().getValue())
+                .orElse(remote);
+    }
+
+    /** Returns the effective user as {@code name@database}, or an empty string. */
+    public String userName() {
+        return user.effective()
+                .filter(found -> !found.name().isEmpty())
+                .map(found -> found.name() + "@" + found.database())
+                .orElse("");
+    }
+
     public Client as(User other) {
         return as(other, permit);
     }

@@ -266,7 +266,7 @@ public final class Operation {
                 startedNanos,
                 new KillSignal(killed),
                 writes,
-                new OperationStats(),
+                new OperationStats(deadline.clock()),
                 new TimeSlice(deadline.clock(), startedNanos),
                 new AtomicReference<>());
     }
@@ -330,6 +330,7 @@ public final class Operation {
     public Operation cancellable() {
         Operation copy = new Operation(id, client, command, request, options, deadline, startedNanos);
         copy.queryTime.set(queryTime.get());
+        copy.examined.setShapeHash(examined.shapeHash());
         return copy;
     }
 
@@ -345,7 +346,7 @@ public final class Operation {
                 until.clock().nanos(),
                 mark,
                 new OperationWrites(),
-                new OperationStats(),
+                new OperationStats(until.clock()),
                 new TimeSlice(until.clock(), until.clock().nanos()),
                 new AtomicReference<>());
     }
@@ -356,7 +357,17 @@ public final class Operation {
      * @see MemoryAdmission#repeating
      */
     public <T> T repeatIfRefused(BooleanSupplier repeatable, Supplier<T> attempt) {
-        return memory.admission().repeating(repeatable, deadline.clock(), this::waitFor, attempt);
+        return memory.admission().repeating(repeatable, deadline.clock(), this::waitForMemory, attempt);
+    }
+
+    /** Waits as {@link #waitFor} does, for admission to the memory pool. */
+    public void waitForMemory(CompletableFuture<?> admitted, long nanosAtMost) {
+        var _ = waits().during(Waits.Kind.MEMORY, "", () -> waitFor(admitted, nanosAtMost));
+    }
+
+    /** The waits of this operation and its nested commands. */
+    public Waits waits() {
+        return examined.waits();
     }
 
     /** Whether running the whole command again, here or by its client, has the same result as running it once. */

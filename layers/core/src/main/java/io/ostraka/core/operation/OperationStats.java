@@ -1,10 +1,10 @@
 package io.ostraka.core.operation;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 
@@ -34,7 +34,7 @@ public final class OperationStats {
     private final List<Part> running = new ArrayList<>();
     private Optional<Part> first = Optional.empty();
     private boolean sorts;
-    private final AtomicInteger lockWaits = new AtomicInteger();
+    private final Waits waits;
     private volatile List<LongAdder> durationTotals = List.of();
     private volatile long idleNanos;
     private long keys;
@@ -42,6 +42,31 @@ public final class OperationStats {
     private Optional<Work> work = Optional.empty();
     private volatile Optional<Cursor> cursor = Optional.empty();
     private volatile boolean inPlaceOfShards;
+
+    private volatile Optional<RawDocument> statement = Optional.empty();
+    private volatile Supplier<Optional<String>> shapeHash = Optional::empty;
+
+    OperationStats(Clock clock) {
+        waits = new Waits(clock);
+    }
+
+    /** Records the statement of an update or delete that is about to run. */
+    public void setStatement(RawDocument running) {
+        statement = Optional.of(running);
+    }
+
+    public Optional<RawDocument> statement() {
+        return statement;
+    }
+
+    /** Sets the source of the {@code queryShapeHash} of the client's query. */
+    public void setShapeHash(Supplier<Optional<String>> hash) {
+        shapeHash = hash;
+    }
+
+    public Supplier<Optional<String>> shapeHash() {
+        return shapeHash;
+    }
 
     public void continues(Cursor continued) {
         cursor = Optional.of(continued);
@@ -108,18 +133,8 @@ public final class OperationStats {
         return documents + running.stream().mapToLong(Part::documents).sum();
     }
 
-    /** Runs a wait for a lock; {@code currentOp} reports {@code waitingForLock} meanwhile. */
-    public <T> T waitForLock(Supplier<T> wait) {
-        lockWaits.incrementAndGet();
-        try {
-            return wait.get();
-        } finally {
-            lockWaits.decrementAndGet();
-        }
-    }
-
-    public boolean isWaitingForLock() {
-        return lockWaits.get() > 0;
+    Waits waits() {
+        return waits;
     }
 
     synchronized void addIdleNanos(long nanos) {

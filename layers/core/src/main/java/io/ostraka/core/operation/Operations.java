@@ -6,6 +6,7 @@ import io.ostraka.core.error.CommandException;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Supplier;
@@ -17,6 +18,21 @@ public final class Operations {
     private final Map<Long, Operation> running = new ConcurrentHashMap<>();
     private volatile Supplier<List<BsonDocument>> background = List::of;
     private volatile Supplier<List<BsonDocument>> tasks = List::of;
+
+    private volatile Supplier<List<OpenTransaction>> transactions = List::of;
+
+    /** Sets the source of the open and prepared transactions. */
+    public void showTransactions(Supplier<List<OpenTransaction>> open) {
+        transactions = open;
+    }
+
+    public List<OpenTransaction> transactions() {
+        return transactions.get();
+    }
+
+    public Optional<Operation> find(long id) {
+        return Optional.ofNullable(running.get(id));
+    }
 
     public long nextId() {
         return ids.incrementAndGet() & 0x7FFFFFFF;

@@ -30,6 +30,11 @@ public interface Permit {
         }
 
         @Override
+        public boolean mayListOperations() {
+            return true;
+        }
+
+        @Override
         public boolean hidesRows() {
             return false;
         }
@@ -51,6 +56,9 @@ public interface Permit {
 
     /** Whether the user has the {@code issueDirectShardOperations} action or, for a read, may take backups. */
     boolean mayAccessShardDirectly(boolean writes);
+
+    /** Whether the user has the {@code inprog} action, and so may see the clients and queries of others. */
+    boolean mayListOperations();
 
     /** Whether {@link #visible} can remove rows or fields. */
     boolean hidesRows();

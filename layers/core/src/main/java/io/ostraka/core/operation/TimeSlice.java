@@ -104,10 +104,18 @@ final class TimeSlice {
     private void awaitTurn(Operation operation, KillSignal kill) {
         TurnQueue.Job own = job == null ? new TurnQueue.Job(Workload.of(operation), startNanos) : job;
         job = own;
-        slots().awaitTurn(own, operation.deadline(), holdsLocks, kill);
+        var _ = operation.waits().during(Waits.Kind.CORE, "", () -> {
+            slots().awaitTurn(own, operation.deadline(), holdsLocks, kill);
+            return true;
+        });
         if (!Thread.currentThread().isVirtual()) {
             var _ = isCpuBound(); // Starts the measurement of this turn.
         }
+    }
+
+    /** Whether an operation of this workload has just missed its deadline or lost its client, after waiting for a core. */
+    static boolean isAbandoning(Workload workload) {
+        return Shared.PLATFORM.isOverloaded(workload) || Shared.VIRTUAL.isOverloaded(workload);
     }
 
     private static CpuSlots slots() {

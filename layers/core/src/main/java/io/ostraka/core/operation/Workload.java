@@ -14,11 +14,11 @@ import org.jspecify.annotations.NullMarked;
  * @param shape a hash of the command's name and field names, without its values
  */
 @NullMarked
-record Workload(String application, String namespace, int shape) {
+public record Workload(String application, String namespace, int shape) {
     /** The shape ignores the fields after these. */
     private static final int MAX_FIELDS = 200;
 
-    static Workload of(Operation operation) {
+    public static Workload of(Operation operation) {
         RawDocument request = operation
                 .examined()
                 .cursor()
@@ -40,6 +40,11 @@ record Workload(String application, String namespace, int shape) {
                         + operation.client().appName().orElse(""),
                 operation.database() + "." + collection,
                 shape.hash);
+    }
+
+    /** Whether one of its operations has just missed its deadline or lost its client, after waiting for a core. */
+    public boolean isAbandoningRequests() {
+        return TimeSlice.isAbandoning(this);
     }
 
     List<Object> path() {

@@ -354,14 +354,12 @@ public final class NodeCommands {
         stages.put(
                 "$querySettings",
                 (_, _, options, _) -> parts.member().rules().all().queries().rows(options));
-        stages.put("$currentOp", (_, _, options, _) -> {
-            List<RawDocument> rows = new ArrayList<>();
-            if (CurrentOperations.flag(options, "idleSessions")) {
-                rows.addAll(parts.member().transactions().sessions(parts.member()::snapshot));
-            }
-            rows.addAll(parts.current().documents(CurrentOperations.flag(options, "idleConnections")));
-            return rows;
-        });
+        stages.put(
+                "$currentOp",
+                (_, _, options, _) -> parts.current()
+                        .documents(
+                                CurrentOperations.flag(options, "idleConnections"),
+                                CurrentOperations.flag(options, "idleSessions", true)));
         return stages;
     }
 

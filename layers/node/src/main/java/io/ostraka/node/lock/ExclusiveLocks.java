@@ -1,5 +1,6 @@
 package io.ostraka.node.lock;
 
+import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Timeouts;
 import java.util.ArrayDeque;
@@ -9,6 +10,7 @@ import java.util.HashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.BiPredicate;
 
@@ -54,6 +56,10 @@ final class ExclusiveLocks {
                 stripe.put(resource, new Cell(set));
                 return true;
             }
+            // A transaction fails instead of waiting, so nothing else would show that the holder blocks it.
+            if (cell.holder != set && set.isOfTransaction() && cell.holder.isOfTransaction()) {
+                cell.holder.holder().ifPresent(LockHolder::recordConflict);
+            }
             return cell.holder == set;
         }
     }
@@ -97,11 +103,14 @@ final class ExclusiveLocks {
         boolean granted = false;
         try {
             Object ignored = operation
-                    .examined()
-                    .waitForLock(() -> operation.await(
-                            CompletableFuture.anyOf(waiter.granted, over, unless),
-                            Timeouts.LOCK.nanos(),
-                            LockTables::tooLong));
+                    .waits()
+                    .forLock(
+                            resource.label(),
+                            () -> holderOf(resource, set),
+                            () -> operation.await(
+                                    CompletableFuture.anyOf(waiter.granted, over, unless),
+                                    Timeouts.LOCK.nanos(),
+                                    LockTables::tooLong));
             // Who did that something else did it before he let go: so it counts also where both are done.
             granted = waiter.granted.isDone() && !unless.isDone();
             if (!granted && !unless.isDone()) {
@@ -115,6 +124,16 @@ final class ExclusiveLocks {
                 boolean unused = waiter.granted.complete(null);
             }
         }
+    }
+
+    private Optional<LockHolder> holderOf(Resource resource, LockSet waiter) {
+        Map<Resource, Cell> stripe = stripe(resource);
+        LockSet holder;
+        synchronized (stripe) {
+            Cell cell = stripe.get(resource);
+            holder = cell == null ? waiter : cell.holder;
+        }
+        return holder == waiter ? Optional.empty() : holder.holder();
     }
 
     /** Leaves the queue, or gives back what was granted in the same moment. */

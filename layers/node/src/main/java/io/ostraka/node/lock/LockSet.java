@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -24,6 +25,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BiConsumer;
 import java.util.function.BiPredicate;
 import java.util.function.Function;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The locks one write holds. Filled by one thread in the order of the package page; closed once, by any.
@@ -47,6 +49,11 @@ public final class LockSet implements AutoCloseable {
     private boolean closed;
     private volatile boolean prepared;
     private volatile boolean ofTransaction;
+
+    /** The operation that is filling this set, unless a transaction owns it. */
+    private volatile @Nullable Operation owner;
+
+    private volatile Optional<LockHolder> holder = Optional.empty();
 
     /** How long a transaction waits for a collection. */
     private static final long LATE_NANOS = 5_000_000;
@@ -72,6 +79,7 @@ public final class LockSet implements AutoCloseable {
      */
     public LockSet session(RawDocument lsid, Operation operation) {
         Check.that(shared.isEmpty(), "sessions are locked first");
+        ownedBy(operation);
         Resource resource = new Resource.Session(lsid);
         tables.exclusive().acquire(resource, this, tables.ended(), operation);
         held.add(resource);
@@ -220,6 +228,7 @@ public final class LockSet implements AutoCloseable {
             SharedLock.Mode mode,
             Operation operation,
             long timeoutNanos) {
+        ownedBy(operation);
         SharedLock lock = named.apply(name);
         while (!lock.acquire(mode, this, tables.ended(), operation, timeoutNanos)) {
             lock = named.apply(name); // The lock was idle, and has just been retired.
@@ -234,6 +243,7 @@ public final class LockSet implements AutoCloseable {
      */
     public void document(int collection, RecordId id, Optional<byte[]> shardKey, Operation operation) {
         beforeDocumentLock();
+        ownedBy(operation);
         Resource.Document resource = new Resource.Document(collection, id);
         shardKey.ifPresent(key -> concerns(resource, key));
         await(resource, 0, operation);
@@ -382,8 +392,35 @@ public final class LockSet implements AutoCloseable {
     }
 
     /** Marks these as the locks of an open transaction. */
-    public void markTransaction() {
+    public void markTransaction(LockHolder transaction) {
         ofTransaction = true;
+        owner = null;
+        synchronized (shardKeys) {
+            holder = Optional.of(transaction);
+        }
+    }
+
+    private void ownedBy(Operation operation) {
+        if (!ofTransaction) {
+            owner = operation;
+        }
+    }
+
+    /** Describes the owner. An operation is described only once it blocks another. */
+    public Optional<LockHolder> holder() {
+        Operation operation = owner;
+        if (holder.isEmpty() && operation != null) {
+            describe(operation);
+        }
+        return holder;
+    }
+
+    private void describe(Operation operation) {
+        synchronized (shardKeys) {
+            if (holder.isEmpty()) {
+                holder = Optional.of(new LockHolder(LockHolder.Kind.OPERATION, operation, Optional.empty()));
+            }
+        }
     }
 
     boolean isOfTransaction() {
@@ -393,6 +430,7 @@ public final class LockSet implements AutoCloseable {
     /** Marks these as the locks of a prepared transaction. */
     public void keep() {
         prepared = true;
+        holder.ifPresent(LockHolder::markPrepared);
     }
 
     boolean isPrepared() {

@@ -5,15 +5,18 @@ import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.Leadership;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -166,6 +169,12 @@ public final class LockTables {
         return writers;
     }
 
+    private Optional<LockHolder> holderOf(BiPredicate<Resource, LockSet> awaited) {
+        List<LockSet> found = new ArrayList<>(1);
+        var _ = exclusive.anyHeld((resource, set) -> awaited.test(resource, set) && found.add(set));
+        return found.stream().findFirst().flatMap(LockSet::holder);
+    }
+
     private void awaitRelease(BiPredicate<Resource, LockSet> awaited, Operation operation) {
         while (true) {
             CompletableFuture<Void> released = new CompletableFuture<>();
@@ -178,7 +187,7 @@ public final class LockTables {
                 if (over.isDone()) {
                     throw over();
                 }
-                operation.examined().waitForLock(() -> operation.await(released));
+                operation.waits().forLock("document", () -> holderOf(awaited), () -> operation.await(released));
             } finally {
                 drainers.remove(released);
             }
@@ -190,10 +199,13 @@ public final class LockTables {
      *
      * @throws CommandException 24 after the longest wait for a lock, 11602 when the leadership has ended
      */
-    public void await(CompletableFuture<Void> letGo, Operation operation) {
+    public void await(CompletableFuture<Void> letGo, LockSet holder, Operation operation) {
         Void unused = operation
-                .examined()
-                .waitForLock(() -> operation.await(letGo.copy(), Timeouts.LOCK.nanos(), LockTables::tooLong));
+                .waits()
+                .forLock(
+                        "session",
+                        holder::holder,
+                        () -> operation.await(letGo.copy(), Timeouts.LOCK.nanos(), LockTables::tooLong));
         if (over.isDone()) {
             throw over();
         }

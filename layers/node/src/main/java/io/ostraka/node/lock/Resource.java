@@ -7,6 +7,15 @@ import java.util.Arrays;
 
 /** What can be locked for one writer alone. */
 sealed interface Resource {
+    /** Names the kind of lock for {@code $currentOp}. */
+    default String label() {
+        return switch (this) {
+            case Session _ -> "session";
+            case Document _ -> "document";
+            case Key _ -> "uniqueKey";
+        };
+    }
+
     /** A client's session. */
     record Session(RawDocument lsid) implements Resource {}
 

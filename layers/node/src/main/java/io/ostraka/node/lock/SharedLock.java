@@ -2,15 +2,18 @@ package io.ostraka.node.lock;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.Deque;
 import java.util.HashSet;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +27,8 @@ import org.jspecify.annotations.Nullable;
 final class SharedLock {
     /** How long the first attempt of a DDL operation keeps new transactions out. */
     static final long FIRST_ATTEMPT_NANOS = 100_000_000;
+
+    private static final String LABEL = "collection";
 
     enum Mode {
         /** A write outside a transaction, which holds the lock for one commit. */
@@ -63,9 +68,9 @@ final class SharedLock {
     private final Deque<Waiter> waiters = new ArrayDeque<>();
     private final Set<LockSet> transactions = new HashSet<>();
     private final List<Holders> watched = new ArrayList<>();
-    private int writes;
-    private int exclusions;
-    private boolean exclusive;
+    private final Set<LockSet> writes = new HashSet<>();
+    private final Set<LockSet> exclusions = new HashSet<>();
+    private @Nullable LockSet exclusive;
     private boolean retired;
 
     synchronized boolean tryAcquire(Mode mode, LockSet set) {
@@ -97,10 +102,13 @@ final class SharedLock {
         try {
             CompletableFuture<Object> done = CompletableFuture.anyOf(waiter.granted, over);
             var _ = operation
-                    .examined()
-                    .waitForLock(() -> mode.isDdl() && isPatient(operation, timeoutNanos)
-                            ? awaitInAttempts(waiter, done, operation)
-                            : operation.await(done, timeoutNanos, () -> timeout(timeoutNanos)));
+                    .waits()
+                    .forLock(
+                            LABEL,
+                            () -> oldest(blockers(waiter)),
+                            () -> mode.isDdl() && isPatient(operation, timeoutNanos)
+                                    ? awaitInAttempts(waiter, done, operation)
+                                    : operation.await(done, timeoutNanos, () -> timeout(timeoutNanos)));
             granted = waiter.granted.isDone();
             if (!granted) {
                 throw LockTables.over();
@@ -113,6 +121,34 @@ final class SharedLock {
                 waiter.granted.complete(null);
             }
         }
+    }
+
+    /** Returns the sets that keep a waiter out. */
+    private synchronized List<LockSet> blockers(Waiter waiter) {
+        if (!waiters.contains(waiter)) {
+            return List.of();
+        }
+        if (exclusive != null) {
+            return List.of(exclusive);
+        }
+        if (waiter.mode.isDdl()) {
+            return List.copyOf(transactions.isEmpty() ? writes : transactions);
+        }
+        return waiter.mode == Mode.TRANSACTION && !exclusions.isEmpty()
+                ? List.copyOf(exclusions)
+                : waiters.stream()
+                        .filter(other -> other.mode.isDdl())
+                        .limit(1)
+                        .map(other -> other.set)
+                        .toList();
+    }
+
+    private synchronized List<LockSet> transactions() {
+        return List.copyOf(transactions);
+    }
+
+    private static Optional<LockHolder> oldest(List<LockSet> sets) {
+        return sets.stream().flatMap(set -> set.holder().stream()).max(Comparator.comparingLong(LockHolder::ageNanos));
     }
 
     /** A waiter with a time limit keeps transactions out from the start, because it may have no time for a second attempt. */
@@ -153,7 +189,7 @@ final class SharedLock {
 
     /** Waits until the transactions that now hold the lock have ended. It delays nobody else. */
     void awaitTransactions(CompletableFuture<Void> over, Operation operation) {
-        var _ = operation.examined().waitForLock(() -> {
+        var _ = operation.waits().forLock(LABEL, () -> oldest(transactions()), () -> {
             awaitEnd(watchTransactions(), over, operation);
             return true;
         });
@@ -182,7 +218,7 @@ final class SharedLock {
 
     /** Ends the use of this lock if nobody holds or awaits it, and returns whether it has ended. */
     synchronized boolean retire() {
-        retired |= isFree(Mode.EXCLUSIVE) && exclusions == 0 && waiters.isEmpty();
+        retired |= isFree(Mode.EXCLUSIVE) && exclusions.isEmpty() && waiters.isEmpty();
         return retired;
     }
 
@@ -196,31 +232,32 @@ final class SharedLock {
 
     synchronized LockTables.Use use(String name) {
         int alone = (int) waiters.stream().filter(waiter -> waiter.mode.isDdl()).count();
-        return new LockTables.Use(name, writes + transactions.size(), exclusive, waiters.size() - alone, alone);
+        return new LockTables.Use(
+                name, writes.size() + transactions.size(), exclusive != null, waiters.size() - alone, alone);
     }
 
     private boolean isFree(Mode mode) {
-        return !exclusive
+        return exclusive == null
                 && switch (mode) {
                     case WRITE -> true;
-                    case TRANSACTION -> exclusions == 0;
+                    case TRANSACTION -> exclusions.isEmpty();
                     case NO_TRANSACTIONS -> transactions.isEmpty();
-                    case EXCLUSIVE -> writes == 0 && transactions.isEmpty();
+                    case EXCLUSIVE -> writes.isEmpty() && transactions.isEmpty();
                 };
     }
 
     private void take(Mode mode, LockSet set) {
         switch (mode) {
-            case WRITE -> writes++;
+            case WRITE -> writes.add(set);
             case TRANSACTION -> transactions.add(set);
-            case NO_TRANSACTIONS -> exclusions++;
-            case EXCLUSIVE -> exclusive = true;
+            case NO_TRANSACTIONS -> exclusions.add(set);
+            case EXCLUSIVE -> exclusive = set;
         }
     }
 
     synchronized void release(Mode mode, LockSet set) {
         switch (mode) {
-            case WRITE -> writes--;
+            case WRITE -> writes.remove(set);
             case TRANSACTION -> {
                 transactions.remove(set);
                 for (Holders holders : watched) {
@@ -229,8 +266,8 @@ final class SharedLock {
                     }
                 }
             }
-            case NO_TRANSACTIONS -> exclusions--;
-            case EXCLUSIVE -> exclusive = false;
+            case NO_TRANSACTIONS -> exclusions.remove(set);
+            case EXCLUSIVE -> exclusive = null;
         }
         grant();
     }
@@ -238,7 +275,7 @@ final class SharedLock {
     private void grant() {
         boolean behindDdl = false;
         boolean behindAttempt = false;
-        for (Iterator<Waiter> queue = waiters.iterator(); queue.hasNext() && !exclusive; ) {
+        for (Iterator<Waiter> queue = waiters.iterator(); queue.hasNext() && exclusive == null; ) {
             Waiter waiter = queue.next();
             boolean admitted = switch (waiter.mode) {
                 case WRITE -> !behindDdl || !transactions.isEmpty();

@@ -8,6 +8,7 @@ import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.view.Lookup;
@@ -99,8 +100,8 @@ public final class StoredRules implements QueryRules {
     }
 
     @Override
-    public Optional<RawDocument> apply(String database, RawDocument request) {
-        return all().apply(database, request);
+    public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
+        return all().apply(database, request, client);
     }
 
     @Override

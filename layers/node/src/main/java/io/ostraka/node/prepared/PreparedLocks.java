@@ -91,7 +91,7 @@ public final class PreparedLocks {
                 return session;
             }
             session.close();
-            tables.await(before.decided, operation);
+            tables.await(before.decided, before.locks, operation);
         }
     }
 }

@@ -9,6 +9,8 @@ import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.MemoryUse;
+import io.ostraka.core.operation.LockHolder;
+import io.ostraka.core.operation.OpenTransaction;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.PreparedTransaction;
@@ -36,6 +38,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -93,6 +96,8 @@ public final class Transaction {
     private final Optional<ParticipantOptions> routing;
     private final WriteUnit unit;
     private final LockSet locks;
+    private final LockHolder holder;
+    private final RawDocument readConcern;
     private final long startedNanos;
     private final long snapshotTime;
     private final long commitsUpTo;
@@ -110,6 +115,7 @@ public final class Transaction {
     private Snapshot snapshot;
     private int overlaid;
     private volatile long activeNanos;
+    private final LongAdder statementNanos = new LongAdder();
     private volatile boolean coordinating;
     private volatile long heartbeatNanos;
     private volatile int largestReplyBytes;
@@ -137,7 +143,11 @@ public final class Transaction {
         activeNanos = startedNanos;
         heartbeatNanos = startedNanos;
         locks = unit.locks();
-        locks.markTransaction();
+        holder = new LockHolder(
+                LockHolder.Kind.TRANSACTION, operation, Optional.of(new LockHolder.Session(id.lsid(), id.number())));
+        locks.markTransaction(holder);
+        readConcern =
+                operation.options().readConcern().map(RawDocument::compact).orElse(RawDocument.EMPTY);
         if (!isInternal()) {
             reportAsTransaction();
         }
@@ -196,7 +206,13 @@ public final class Transaction {
         return activeNanos;
     }
 
-    void markActive(long nanos) {
+    OpenTransaction describe(long lifetimeNanos) {
+        return new OpenTransaction(holder, readConcern, snapshotTime, statementNanos.sum(), lifetimeNanos);
+    }
+
+    /** Records the end of a statement. */
+    void markActive(long startNanos, long nanos) {
+        statementNanos.add(nanos - startNanos);
         activeNanos = nanos;
         keepAlive(nanos);
     }

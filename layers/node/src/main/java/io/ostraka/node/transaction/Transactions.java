@@ -1,17 +1,21 @@
 package io.ostraka.node.transaction;
 
 import io.ostraka.command.dispatch.RetryLabels;
-import io.ostraka.command.session.Sessions;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.TransactionId;
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.LockHolder;
+import io.ostraka.core.operation.OpenTransaction;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.lock.LockSet;
+import io.ostraka.node.prepared.PreparedLocks;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.transaction.Transaction.State;
@@ -20,12 +24,11 @@ import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.node.write.WriteUnit;
 import io.ostraka.node.write.WriteUnits;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
-import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.function.ObjLongConsumer;
@@ -209,7 +212,7 @@ public final class Transactions {
         } finally {
             running.remove(operation.id());
             transaction.changes().completion().effects().moveTo(operation);
-            transaction.markActive(clock.nanos());
+            transaction.markActive(operation.startedNanos(), clock.nanos());
             if (!continues) {
                 end(transaction, false);
             }
@@ -422,27 +425,38 @@ public final class Transactions {
                 .orElse(-1L);
     }
 
-    /** Describes the open and prepared transactions for {@code $currentOp} with {@code idleSessions}. */
-    public List<RawDocument> sessions(Supplier<Snapshot> views) {
-        Set<TransactionId> ids = new LinkedHashSet<>();
-        open.values().forEach(transaction -> ids.add(transaction.id()));
-        try (Snapshot now = views.get()) {
-            now.prepared().forEach(prepared -> ids.add(prepared.id()));
+    /** Describes the open and prepared transactions. */
+    public List<OpenTransaction> describe(List<PreparedTransaction> undecided) {
+        List<OpenTransaction> all = new ArrayList<>();
+        open.values().forEach(transaction -> all.add(transaction.describe(lifetimeNanos)));
+        for (PreparedTransaction prepared : undecided) {
+            all.add(new OpenTransaction(holderOf(prepared), RawDocument.EMPTY, 0, 0, lifetimeNanos));
         }
-        return ids.stream()
-                .map(id -> new RawBuilder()
-                        .put("type", "idleSession")
-                        .put("desc", "inactive transaction")
-                        .put("active", false)
-                        .put("lsid", Sessions.withUser(id.lsid()))
-                        .openDocument("transaction")
-                        .openDocument("parameters")
-                        .put("txnNumber", id.number())
-                        .put("autocommit", false)
-                        .close()
-                        .close()
-                        .build())
-                .toList();
+        return all;
+    }
+
+    /** Only the primary that prepared a transaction knows its client. Other members count its age from the prepare. */
+    private LockHolder holderOf(PreparedTransaction prepared) {
+        TransactionId id = prepared.id();
+        Optional<LockSet> locks = units.ifPrimary()
+                .flatMap(primary -> primary.prepared().find(id.lsid(), id.number()))
+                .map(PreparedLocks.Held::locks);
+        return locks.flatMap(LockSet::holder).orElseGet(() -> {
+            long ageNanos =
+                    TimeUnit.MILLISECONDS.toNanos(clock.wallMillis() - 1_000 * (prepared.time() >>> Integer.SIZE));
+            Operation prepare = new Operation(
+                    0,
+                    Client.INTERNAL,
+                    "prepareTransaction",
+                    RawDocument.EMPTY,
+                    Operation.Options.of("admin"),
+                    Deadline.never(clock),
+                    clock.nanos() - ageNanos);
+            LockHolder holder = new LockHolder(
+                    LockHolder.Kind.PREPARED, prepare, Optional.of(new LockHolder.Session(id.lsid(), id.number())));
+            locks.ifPresent(set -> set.markTransaction(holder));
+            return holder;
+        });
     }
 
     public int openCount() {

@@ -13,12 +13,14 @@ record QueryCaches(
         CollectionScans scans,
         PlanCache plans,
         FoundRecords found,
-        OrphanCheck orphans) {
+        OrphanCheck orphans,
+        WastefulQueries wasteful) {
     /** Discards what is known of dropped collections and indexes. */
     void forget(Set<Integer> idents) {
         uses.forget(idents);
         scans.forget(idents);
         plans.forget(idents);
         orphans.forget(idents);
+        wasteful.forget(idents);
     }
 }

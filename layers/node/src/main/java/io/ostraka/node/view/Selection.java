@@ -12,6 +12,7 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.column.ColumnQuery;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.query.execute.Execution;
+import io.ostraka.query.execute.NodeCounters;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.filter.DocumentTest;
@@ -28,6 +29,7 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeyRange;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
+import io.ostraka.query.plan.IndexableQuery;
 import io.ostraka.query.plan.PlanCache;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.plan.PlanSummary;
@@ -255,7 +257,22 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         }
         PlanChoice choice = told.isEmpty() ? choose(snapshot, collection) : chooseByRows(snapshot, collection, true);
         return Execution.open(
-                choice.plan(), choice.alternatives(), new CollectionSource(snapshot, collection), context, told);
+                        choice.plan(), choice.alternatives(), new CollectionSource(snapshot, collection), context, told)
+                .whenClosed(counters -> recordWaste(snapshot, collection, counters));
+    }
+
+    private void recordWaste(Snapshot snapshot, ReadableCollection collection, NodeCounters counters) {
+        long examined = counters.keysExamined() + counters.docsExamined();
+        if (WastefulQueries.isWasteful(examined, counters.returned() + query.skip())
+                && context.interruption().isOfClient()
+                && !OWN_DATABASES.contains(collection.namespace().database())
+                && !collection.namespace().isSystem()
+                && !collection.isTimeSeries()
+                && context.indexes().of(collection.namespace().toString()).isEmpty()) {
+            IndexableQuery.of(query)
+                    .ifPresent(indexable ->
+                            snapshot.wasteful().record(collection, indexable, examined, counters.returned()));
+        }
     }
 
     /**

@@ -194,6 +194,10 @@ public final class Snapshot implements AutoCloseable {
     }
 
     /** The plans that have won trials. */
+    WastefulQueries wasteful() {
+        return learned.wasteful();
+    }
+
     PlanCache plans() {
         return learned.plans();
     }

@@ -46,7 +46,8 @@ public final class Snapshots {
                 new CollectionScans(),
                 new PlanCache(),
                 new FoundRecords(),
-                new OrphanCheck());
+                new OrphanCheck(),
+                new WastefulQueries());
         machine.onRemoval(removed -> learned.forget(removed.idents()));
     }
 
@@ -163,6 +164,10 @@ public final class Snapshots {
                 }
             }
         }
+    }
+
+    public WastefulQueries wasteful() {
+        return learned.wasteful();
     }
 
     /** The transactions that are prepared and undecided now. */

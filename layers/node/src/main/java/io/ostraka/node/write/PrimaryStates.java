@@ -33,6 +33,11 @@ final class PrimaryStates {
         return state;
     }
 
+    /** Returns the current state if a write has created it. */
+    Optional<PrimaryState> ifCreated() {
+        return Optional.ofNullable(latest).filter(state -> !state.leadership().isOver());
+    }
+
     /** Takes no lock, because the applying thread calls it. */
     void forget(Set<Integer> idents) {
         Optional.ofNullable(latest).ifPresent(state -> state.forget(idents));

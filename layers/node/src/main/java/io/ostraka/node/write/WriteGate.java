@@ -3,8 +3,10 @@ package io.ostraka.node.write;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.LOCK_TIMEOUT;
 
+import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.Leadership;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 
 /**
@@ -17,6 +19,7 @@ public final class WriteGate {
 
     private long locks;
     private int inside;
+    private volatile Optional<LockHolder> holder = Optional.empty();
     private CompletableFuture<Void> open = CompletableFuture.completedFuture(null);
     private CompletableFuture<Void> empty = CompletableFuture.completedFuture(null);
 
@@ -31,7 +34,8 @@ public final class WriteGate {
                 }
                 opened = open;
             }
-            boolean unused = operation.examined().waitForLock(() -> operation.waitFor(opened, LOOKS_NANOS));
+            boolean unused =
+                    operation.waits().forLock("fsync", () -> holder, () -> operation.waitFor(opened, LOOKS_NANOS));
         }
     }
 
@@ -56,6 +60,7 @@ public final class WriteGate {
             count = ++locks;
             if (locks == 1) {
                 open = new CompletableFuture<>();
+                holder = Optional.of(new LockHolder(LockHolder.Kind.FSYNC, operation, Optional.empty()));
             }
             if (inside > 0 && empty.isDone()) {
                 empty = new CompletableFuture<>();
@@ -65,12 +70,15 @@ public final class WriteGate {
         boolean locked = false;
         try {
             Void unused = operation
-                    .examined()
-                    .waitForLock(() -> operation.await(
-                            emptied,
-                            nanosAtMost,
-                            () -> LOCK_TIMEOUT.because(
-                                    "Fsync lock timed out waiting for running writes. Retry the command.")));
+                    .waits()
+                    .forLock(
+                            "fsync",
+                            Optional::empty,
+                            () -> operation.await(
+                                    emptied,
+                                    nanosAtMost,
+                                    () -> LOCK_TIMEOUT.because(
+                                            "Fsync lock timed out waiting for running writes. Retry the command.")));
             locked = true;
             return count;
         } finally {
@@ -92,6 +100,7 @@ public final class WriteGate {
         }
         locks--;
         if (locks == 0) {
+            holder = Optional.empty();
             open.complete(null);
         }
         return locks;

@@ -6,6 +6,7 @@ import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.view.LatestSnapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.replication.ReplicaGroup;
+import java.util.Optional;
 import java.util.function.IntSupplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -76,6 +77,11 @@ public final class WriteUnits {
     /** Returns the current period as primary. Throws NotWritablePrimary on a secondary. */
     public PrimaryState primary() {
         return primaries.current();
+    }
+
+    /** Returns the current period as primary, if it has had a write. */
+    public Optional<PrimaryState> ifPrimary() {
+        return primaries.ifCreated();
     }
 
     public Catalog catalog() {

@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Consumer;
 import java.util.function.Function;
 
 /** A plan being run. Pulled row by row by one thread at a time; must be closed. */
@@ -23,6 +24,7 @@ public final class Execution implements AutoCloseable {
     private volatile PlanNode plan;
     private volatile NodeCounters counters;
     private volatile boolean closed;
+    private Consumer<NodeCounters> whenClosed = _ -> {};
 
     private Execution(
             PlanNode first,
@@ -166,8 +168,18 @@ public final class Execution implements AutoCloseable {
 
     @Override
     public void close() {
+        boolean first = !closed;
         closed = true;
         rows.close();
+        if (first) {
+            whenClosed.accept(counters);
+        }
+    }
+
+    /** Sets a listener for the final counters. It must not throw. */
+    public Execution whenClosed(Consumer<NodeCounters> listener) {
+        whenClosed = listener;
+        return this;
     }
 
     /** Opens operators, inputs first. */

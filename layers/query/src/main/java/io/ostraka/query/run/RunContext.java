@@ -120,6 +120,11 @@ public record RunContext(
         /** A plan has begun to run; what it has done so far can be asked for at any time. */
         default void began(Work work) {}
 
+        /** Whether the query is an application's, as opposed to the server's own work or an analysis. */
+        default boolean isOfClient() {
+            return false;
+        }
+
         /** The roles of the user whose operation this is. Background work has none. */
         default BsonArray userRoles() {
             return new BsonArray();

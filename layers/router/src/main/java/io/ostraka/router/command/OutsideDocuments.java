@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.UNRECOGNIZED_STAGE;
 
 import io.ostraka.command.admin.CurrentOperations;
+import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.sampling.AnalyzerRequests;
 import io.ostraka.command.session.Sessions;
@@ -35,6 +36,7 @@ import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** The documents of pipelines that begin with a stage of their own: what shards, or this router, know of themselves. */
@@ -169,7 +171,7 @@ final class OutsideDocuments {
         BsonDocument spec = source.isDocument() ? source.asDocument() : new BsonDocument();
         boolean local = CurrentOperations.flag(spec, "localOps");
         boolean idle = CurrentOperations.flag(spec, "idleConnections");
-        return local ? operations.documents(idle) : ofShards(spec, operation);
+        return local ? operations.documents(idle, false) : ofShards(spec, operation);
     }
 
     /** Lists what runs on the shards, on the config servers, and on routers in place of the shards. */
@@ -196,6 +198,12 @@ final class OutsideDocuments {
         while (field.next()) {
             if (field.nameEquals("opid")) {
                 named.put("opid", shard + ":" + field.value().asNumber().longValue());
+            } else if (field.nameEquals(OperationDescription.BLOCKED_BY)) {
+                BsonDocument holder = field.document().toBson();
+                holder.computeIfPresent(
+                        "opid",
+                        (_, id) -> new BsonString(shard + ":" + id.asNumber().longValue()));
+                named.put(OperationDescription.BLOCKED_BY, holder);
             } else if (field.nameEquals("client")) {
                 // MongoDB has only client_s. Scripts for release 0.4.0 read client.
                 named.element(field).value("client_s", field);

@@ -38,7 +38,7 @@ final class RouterOperations {
         Map<String, List<RawDocument>> all = new TreeMap<>();
         all.put(
                 self,
-                current.documents(false).stream()
+                current.documents(false, false).stream()
                         .filter(row -> row.find(CurrentOperations.ON_ROUTER) != null)
                         .toList());
         others.askRunning(self, LIST, operation).forEach((router, reply) -> {

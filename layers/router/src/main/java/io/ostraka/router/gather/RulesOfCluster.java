@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -223,8 +224,8 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     @Override
-    public Optional<RawDocument> apply(String database, RawDocument request) {
-        return known().apply(database, request);
+    public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
+        return known().apply(database, request, client);
     }
 
     @Override

@@ -8,6 +8,7 @@ import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAdmission;
 import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Waits;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import java.util.List;
@@ -108,7 +109,7 @@ public final class ShardAdmission {
                         copiedBytes(requests, memory.messageBytes()),
                         () -> awaitUnsent(places.ticket, hasNoEffect, operation),
                         operation.deadline().clock(),
-                        operation::waitFor);
+                        operation::waitForMemory);
             } catch (RuntimeException failed) {
                 places.close();
                 if (hasNoEffect && isProposed) {
@@ -153,6 +154,11 @@ public final class ShardAdmission {
                             .asOverload();
                 });
             }
-        } while (!operation.waitFor(ticket.admitted, POLL_NANOS));
+        } while (!operation
+                .waits()
+                .during(
+                        Waits.Kind.SHARD,
+                        shares.awaitedShard(ticket).name(),
+                        () -> operation.waitFor(ticket.admitted, POLL_NANOS)));
     }
 }

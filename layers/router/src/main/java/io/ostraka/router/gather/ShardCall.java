@@ -5,6 +5,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Waits;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.wire.client.StartedCommand;
@@ -62,7 +63,12 @@ final class ShardCall implements Callable<ShardAnswer>, AutoCloseable {
     @Override
     public ShardAnswer call() {
         try {
-            return started.isPresent() ? finish(started.get()) : run(shard());
+            return operation
+                    .waits()
+                    .during(
+                            Waits.Kind.SHARD,
+                            request.shard().name(),
+                            () -> started.isPresent() ? finish(started.get()) : run(shard()));
         } catch (CommandException failed) {
             if (failed.code() == ErrorCode.HOST_UNREACHABLE) {
                 shards.markUnreachable(request.shard());

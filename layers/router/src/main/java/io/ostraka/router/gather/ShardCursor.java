@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Waits;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.query.run.DocumentFragments;
@@ -184,9 +185,14 @@ public final class ShardCursor {
         }
         // A cursor survives a step-down on its member. A change stream reopens on the new primary; a transaction ends.
         boolean followsPrimary = needsPrimary && (resumeToken.isPresent() || operation.isInTransaction());
-        RawDocument reply = followsPrimary
-                ? set.run(database, getMore.build(), Map.of(), false, operation)
-                : set.runOn(host, database, getMore.build(), operation);
+        RawDocument reply = operation
+                .waits()
+                .during(
+                        Waits.Kind.SHARD,
+                        shard.name(),
+                        () -> followsPrimary
+                                ? set.run(database, getMore.build(), Map.of(), false, operation)
+                                : set.runOn(host, database, getMore.build(), operation));
         take(reply.find("cursor").document(), "nextBatch");
     }
 

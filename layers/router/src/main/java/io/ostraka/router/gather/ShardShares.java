@@ -170,6 +170,13 @@ final class ShardShares {
                 : Optional.of(ticket.lanes.get(ticket.passed).shard());
     }
 
+    /** Returns the shard for which a ticket queues, or its last shard once it is admitted. */
+    synchronized ShardId awaitedShard(Ticket ticket) {
+        return ticket.lanes
+                .get(Math.min(ticket.passed, ticket.lanes.size() - 1))
+                .shard();
+    }
+
     private Usage awaited(Ticket ticket) {
         return Objects.requireNonNull(usages.get(ticket.lanes.get(ticket.passed)));
     }

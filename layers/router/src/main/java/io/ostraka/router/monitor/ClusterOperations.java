@@ -7,13 +7,16 @@ import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
 import io.ostraka.command.admin.ResourceHistory;
+import io.ostraka.command.diagnosis.ShellText;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.request.cluster.KeySamplesRequest;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.Document;
@@ -79,6 +82,13 @@ final class ClusterOperations {
                         List.of(
                                 new Document("$currentOp", new Document("allUsers", true).append("localOps", true)),
                                 new Document("$match", new Document("$nor", omitted)),
+                                new Document(
+                                        "$set",
+                                        new Document(
+                                                "microsecs_running",
+                                                new Document(
+                                                        "$ifNull",
+                                                        List.of("$microsecs_running", "$transaction.timeOpenMicros")))),
                                 new Document("$sort", new Document("microsecs_running", -1)),
                                 new Document("$limit", MAX_OPERATIONS + 1)))
                 .append("comment", "clusterOperations")
@@ -97,7 +107,11 @@ final class ClusterOperations {
                 .append("name", name)
                 .append("internal", internal)
                 .append("command", QueryCosts.truncate(json, MAX_COMMAND_LENGTH))
-                .append("client", text(operation, "client"))
+                .append(
+                        "client",
+                        section(section(operation, "clientMetadata"), "mongos")
+                                .getString("client", new BsonString(text(operation, "client")))
+                                .getValue())
                 .append("appName", text(operation, "appName"))
                 .append(
                         "users",
@@ -106,6 +120,28 @@ final class ClusterOperations {
                                 .toList())
                 .append("waitingForLock", flag(operation, "waitingForLock"))
                 .append("progress", text(operation, "msg"));
+        Stream.of("queryShapeHash", "planSummary", "waitingFor")
+                .filter(operation::containsKey)
+                .forEach(field -> described.append(field, operation.get(field)));
+        if (operation.isDocument(OperationDescription.BLOCKED_BY)) {
+            BsonDocument holder = section(operation, OperationDescription.BLOCKED_BY);
+            described.append(
+                    OperationDescription.BLOCKED_BY,
+                    new Document("type", text(holder, "type"))
+                            .append("client", text(holder, "client"))
+                            .append("appName", text(holder, "appName"))
+                            .append("seconds", number(holder, "secs_running")));
+        }
+        if (text(operation, "type").equals("idleSession") && !flag(section(operation, "transaction"), "prepared")) {
+            described.append(
+                    "killCommand",
+                    ShellText.killSession(section(operation, "lsid"))
+                            + (operation.containsKey("clientMetadata")
+                                            && section(operation, "clientMetadata")
+                                                    .containsKey("mongos")
+                                    ? ""
+                                    : " // on " + process.host().replaceAll("\\R", " ")));
+        }
         if (operation.isNumber("microsecs_running")) {
             described.append("micros", number(operation, "microsecs_running"));
         }

@@ -85,6 +85,7 @@ final class ClusterOverview {
         List<Document> described =
                 probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty()));
         described.forEach(router -> problems.addAll(ReplicaSetHealth.reportedBy(router)));
+        ReplicaSetHealth.mergeRepeated(problems);
         return reply.append("routers", described)
                 .append("configServers", config.members())
                 .append("shards", List.copyOf(shards.values()))

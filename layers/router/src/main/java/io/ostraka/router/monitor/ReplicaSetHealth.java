@@ -7,9 +7,12 @@ import static io.ostraka.router.monitor.Replies.problem;
 import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
+import io.ostraka.command.admin.Health;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
@@ -66,6 +69,8 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                 .filter(backup -> !backup.isEmpty())
                 .ifPresent(backup -> member.append("backup", backup));
         member.append("problems", section(section(status, "health"), "problems"));
+        Optional.ofNullable(section(status, "health").get(Health.CAUSES))
+                .ifPresent(causes -> member.append(Health.CAUSES, causes));
         if (flag(repl, "isWritablePrimary")) {
             member.append("hasShardData", section(status, "sharding").containsKey("configsvrConnectionString"));
         }
@@ -132,12 +137,34 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
     /** Returns the problems that a member or router reports about itself. */
     static List<Document> reportedBy(Document process) {
         String host = process.getString("host");
-        return process.get("problems", new BsonDocument()).entrySet().stream()
-                .map(found -> problem(
-                        found.getKey(),
-                        host + " reports " + found.getKey(),
-                        found.getValue().asString().getValue(),
-                        "db.serverStatus().health // on " + host))
-                .toList();
+        List<Document> problems = new ArrayList<>();
+        process.get("problems", new BsonDocument()).forEach((code, message) -> {
+            List<BsonDocument> causes = list(process.get(Health.CAUSES, new BsonDocument()), code);
+            causes.forEach(cause -> problems.add(fromCause(code, cause, host)));
+            if (causes.isEmpty()) {
+                problems.add(problem(
+                        code,
+                        host + " reports " + code,
+                        message.asString().getValue(),
+                        "db.serverStatus().health // on " + host));
+            }
+        });
+        return problems;
+    }
+
+    private static Document fromCause(String code, BsonDocument cause, String host) {
+        Document problem = problem(code, text(cause, "title"), text(cause, "detail"), text(cause, "command"))
+                .append("hosts", new ArrayList<>(List.of(host)));
+        return cause.containsKey("revert") ? problem.append("revert", text(cause, "revert")) : problem;
+    }
+
+    /** Merges the problems that several processes report with the same command. */
+    static void mergeRepeated(List<Document> problems) {
+        Map<String, Document> byCommand = new HashMap<>();
+        problems.removeIf(problem -> {
+            Document first =
+                    problem.containsKey("hosts") ? byCommand.putIfAbsent(problem.getString("command"), problem) : null;
+            return first != null && first.getList("hosts", String.class).addAll(problem.getList("hosts", String.class));
+        });
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.security.access;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -14,6 +15,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -69,13 +71,25 @@ final class Listings {
         return row -> allowed.contains("") || allowed.contains(row.find("name").string());
     }
 
-    private static void restrictTo(Caller caller, String ownerField, BsonValue owner) {
+    private static Predicate<RawDocument> ownedBy(String ownerField, BsonValue owner) {
         FieldPath path = FieldPath.of(ownerField);
-        caller.permit()
-                .restrictRows(rows -> rows.filter(row -> {
-                    RawCursor found = path.find(row);
-                    return found != null && found.value().equals(owner);
-                }));
+        return row -> {
+            RawCursor found = path.find(row);
+            return found != null && found.value().equals(owner);
+        };
+    }
+
+    /** The holder of a lock may be another user's operation. */
+    private static void restrictToOwnOperations(Caller caller) {
+        Predicate<RawDocument> own = ownedBy("effectiveUsers", caller.user().toBson());
+        boolean seesHolders = caller.can("inprog", Resource.CLUSTER);
+        caller.permit().restrictRows(rows -> rows.filter(own).map(row -> seesHolders ? row : withoutHolder(row)));
+    }
+
+    private static RawDocument withoutHolder(RawDocument operation) {
+        BsonDocument row = operation.toBson();
+        row.remove(OperationDescription.BLOCKED_BY);
+        return RawDocument.of(row);
     }
 
     /** Listing the shards' operations through a router always needs {@code inprog}, as in MongoDB. */
@@ -85,7 +99,7 @@ final class Listings {
             caller.require(Resource.CLUSTER, "inprog");
         }
         if (own) {
-            restrictTo(caller, "effectiveUsers", caller.user().toBson());
+            restrictToOwnOperations(caller);
         }
     }
 
@@ -109,10 +123,12 @@ final class Listings {
                 if (router && !BsonBoolean.TRUE.equals(stage.document().get("localOps"))) {
                     caller.require(Resource.CLUSTER, "inprog");
                 }
-                restrictTo(caller, "effectiveUsers", caller.user().toBson());
+                restrictToOwnOperations(caller);
             }
             case "$listLocalSessions", "$listSessions" -> {
-                restrictTo(caller, "_id.uid", caller.user().digest().orElseThrow());
+                Predicate<RawDocument> own =
+                        ownedBy("_id.uid", caller.user().digest().orElseThrow());
+                caller.permit().restrictRows(rows -> rows.filter(own));
                 if (fields.own().isString()) {
                     // The stage replaces the collection's documents.
                     caller.permit().extendTo(new Namespace(fields.database(), fields.collection()));

@@ -40,6 +40,11 @@ public final class RequestPermit implements Permit {
                 || (!writes && held.allows("readBackupFile", Resource.CLUSTER));
     }
 
+    @Override
+    public boolean mayListOperations() {
+        return held.allows("inprog", Resource.CLUSTER);
+    }
+
     synchronized void add(String action, Resource resource) {
         required.add(new Privileges.Grant(action, resource));
         reachable.add(resource);

@@ -250,6 +250,11 @@ public final class ClusterClient implements AutoCloseable {
                 operation.client().user(),
                 envelope -> {
                     operation.client().metadata().ifPresent(client -> putOrigin(envelope, client));
+                    operation
+                            .examined()
+                            .shapeHash()
+                            .get()
+                            .ifPresent(hash -> envelope.put(ClusterProtocol.SHAPE_HASH, hash));
                     queryTime.ifPresent(fixed -> fixed.putInto(envelope));
                     operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
                     operation

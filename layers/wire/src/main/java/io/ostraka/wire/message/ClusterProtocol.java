@@ -53,6 +53,9 @@ public final class ClusterProtocol {
     /** The envelope field with the application and router of the client that caused a request. Earlier releases ignore it. */
     public static final String CLIENT = "client";
 
+    /** The envelope field with the {@code queryShapeHash} of the client's query. Earlier releases ignore it. */
+    public static final String SHAPE_HASH = "shape";
+
     /** The envelope field with the ID of a command that can write several documents. Earlier releases ignore it. */
     public static final String WRITE_ID = "writeId";
 

@@ -8,8 +8,12 @@ import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.stream.Stream;
 import javax.net.ssl.TrustManagerFactory;
 import javax.net.ssl.X509TrustManager;
+import javax.security.auth.x500.X500Principal;
 import org.jspecify.annotations.NullMarked;
 
 /** Validates a peer's chain against the CA file and the CRL file. The JDK adds the host name and algorithm checks. */
@@ -18,6 +22,10 @@ final class PeerValidator implements X509TrustManager {
     private final X509TrustManager authorities;
     private final Optional<RevocationLists> revocationLists;
     private final boolean allowInvalid;
+    private final List<X509Certificate> trusted;
+
+    /** The trusted authorities that have issued this process's certificate or a peer's, directly or not. */
+    private final Set<X500Principal> inUse = ConcurrentHashMap.newKeySet();
 
     PeerValidator(Optional<Path> caFile, TlsSettings settings) throws IOException, GeneralSecurityException {
         allowInvalid = settings.allowInvalidCertificates();
@@ -32,6 +40,10 @@ final class PeerValidator implements X509TrustManager {
         TrustManagerFactory factory = TrustManagerFactory.getInstance("PKIX");
         factory.init(anchors);
         authorities = (X509TrustManager) factory.getTrustManagers()[0];
+        trusted = List.of(authorities.getAcceptedIssuers());
+        if (trusted.size() == 1) {
+            inUse.add(trusted.getFirst().getSubjectX500Principal());
+        }
         revocationLists = settings.crlFile().isPresent()
                 ? Optional.of(new RevocationLists(settings.crlFile().get(), List.of(authorities.getAcceptedIssuers())))
                 : Optional.empty();
@@ -44,6 +56,7 @@ final class PeerValidator implements X509TrustManager {
     void validateClient(X509Certificate[] chain) throws CertificateException {
         authorities.checkClientTrusted(chain, chain[0].getPublicKey().getAlgorithm());
         checkNotRevoked(chain);
+        markIssuersInUse(chain);
     }
 
     @Override
@@ -58,7 +71,30 @@ final class PeerValidator implements X509TrustManager {
         if (!allowInvalid) {
             authorities.checkServerTrusted(chain, authType);
             checkNotRevoked(chain);
+            markIssuersInUse(chain);
         }
+    }
+
+    void markIssuersInUse(X509Certificate... chain) {
+        for (X509Certificate certificate : chain) {
+            for (X509Certificate authority : trusted) {
+                if (authority.getSubjectX500Principal().equals(certificate.getIssuerX500Principal())
+                        && inUse.add(authority.getSubjectX500Principal())) {
+                    markIssuersInUse(authority);
+                }
+            }
+        }
+    }
+
+    /** Returns when each authority in use and each revocation list expires. A renewed one replaces the old one of its name. */
+    Stream<Expiry> expiries() {
+        Stream<Expiry> ofAuthorities = inUse.stream()
+                .flatMap(name -> trusted.stream()
+                        .filter(authority -> authority.getSubjectX500Principal().equals(name))
+                        .map(Expiry::of)
+                        .max(Expiry.ORDER)
+                        .stream());
+        return Stream.concat(ofAuthorities, revocationLists.stream().flatMap(RevocationLists::expiries));
     }
 
     /** Names no issuers, so that a client sends its certificate even if it lacks the intermediate ones. */

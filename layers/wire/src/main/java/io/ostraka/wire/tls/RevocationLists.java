@@ -64,6 +64,18 @@ final class RevocationLists {
         }
     }
 
+    /** Returns when the latest list of each issuer expires. */
+    Stream<Expiry> expiries() {
+        return lists.stream()
+                .map(X509CRL::getIssuerX500Principal)
+                .distinct()
+                .filter(issuer -> namedAfter(issuer).stream().allMatch(list -> list.getNextUpdate() != null))
+                .flatMap(issuer -> namedAfter(issuer).stream()
+                        .map(list -> new Expiry(list.getNextUpdate().toInstant(), "the revocation list of " + issuer))
+                        .max(Expiry.ORDER)
+                        .stream());
+    }
+
     private List<X509CRL> namedAfter(X500Principal issuer) {
         return lists.stream()
                 .filter(list -> list.getIssuerX500Principal().equals(issuer))

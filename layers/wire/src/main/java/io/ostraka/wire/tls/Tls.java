@@ -18,9 +18,7 @@ import java.security.KeyStore;
 import java.security.MessageDigest;
 import java.security.cert.CertificateException;
 import java.security.cert.X509Certificate;
-import java.time.Instant;
 import java.util.Arrays;
-import java.util.Collections;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
@@ -48,7 +46,7 @@ public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
     private static final Set<String> MEMBERSHIP_ATTRIBUTES = Set.of("O", "OU", "DC");
 
-    private record Context(SSLContext ssl, PeerValidator validator, String subject, Instant expiry) {}
+    private record Context(SSLContext ssl, PeerValidator validator, String subject, List<X509Certificate> chain) {}
 
     private record Contexts(Context incoming, Context outgoing) {}
 
@@ -154,11 +152,15 @@ public final class Tls {
         return reloadFailure;
     }
 
-    /** Returns when the first of the certificates in use expires. */
-    public Instant expiry() {
+    /** Returns the first to expire among this process's certificate chains, the authorities in use and the revocation lists. */
+    public Expiry expiry() {
         Contexts current = contexts;
-        return Collections.min(
-                List.of(current.incoming().expiry(), current.outgoing().expiry()));
+        return Stream.of(current.incoming(), current.outgoing())
+                .flatMap(context -> Stream.concat(
+                        context.chain().stream().map(Expiry::of),
+                        context.validator().expiries()))
+                .min(Expiry.ORDER)
+                .orElseThrow();
     }
 
     private static Contexts load(TlsSettings settings) {
@@ -192,8 +194,8 @@ public final class Tls {
         PeerValidator validator = new PeerValidator(endpoint.caFile(), settings);
         SSLContext ssl = SSLContext.getInstance("TLS");
         ssl.init(keys.getKeyManagers(), new TrustManager[] {validator}, null);
-        return new Context(
-                ssl, validator, SubjectName.of(chain[0]), chain[0].getNotAfter().toInstant());
+        validator.markIssuersInUse(chain);
+        return new Context(ssl, validator, SubjectName.of(chain[0]), List.of(chain));
     }
 
     public TlsMode mode() {

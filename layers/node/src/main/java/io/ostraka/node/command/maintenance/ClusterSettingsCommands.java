@@ -49,7 +49,7 @@ public final class ClusterSettingsCommands {
                         .handle((wanted, operation) -> rules.change(now -> now.with(wanted), operation)
                                 .queries()
                                 .byHash()
-                                .get(wanted.hash()))),
+                                .getOrDefault(wanted.hash(), new BsonDocument()))),
                 primaryOnly.apply(AdminSpecs.REMOVE_QUERY_SETTINGS
                         .withParser(QuerySettings.Wanted::remove)
                         .handle((wanted, operation) -> change(now -> now.with(wanted), operation))),

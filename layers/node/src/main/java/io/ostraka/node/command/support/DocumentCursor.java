@@ -28,6 +28,13 @@ public final class DocumentCursor implements OpenCursor {
         }
 
         @Override
+        public boolean isOfClient() {
+            return operation.client().connectionId() != 0
+                    && !operation.command().startsWith("_")
+                    && !operation.isAnalysis();
+        }
+
+        @Override
         public BsonArray userRoles() {
             return operation.client().user().roleArray();
         }

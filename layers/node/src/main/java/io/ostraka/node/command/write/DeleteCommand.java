@@ -79,8 +79,8 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                 (index, recorded) -> one(namespace, request.statements().get(index), variables, recorded, operation),
                 new StatementRunner.Together() {
                     @Override
-                    public int size(int index) {
-                        return request.statements().get(index).raw().size();
+                    public RawDocument raw(int index) {
+                        return request.statements().get(index).raw();
                     }
 
                     @Override

@@ -34,8 +34,8 @@ final class StatementRunner {
         /** Returns empty for a statement that must run alone. */
         Optional<Editor.One> one(int index);
 
-        /** The encoded size of a statement. */
-        int size(int index);
+        /** A statement as the client sent it. */
+        RawDocument raw(int index);
 
         /** See {@link Editor#together}. */
         List<EditOutcome> run(List<Editor.One> statements, StatementRecorder recorded);
@@ -100,6 +100,7 @@ final class StatementRunner {
         int most = operation.isInTransaction() ? 0 : TOGETHER_MAX;
         for (int i = 0; i < count; i++) {
             reserveUpserted();
+            show(together.raw(i));
             try {
                 int end = groupEnd(i, Math.min(count, i + most), together);
                 if (end > i + 1) {
@@ -117,6 +118,7 @@ final class StatementRunner {
                         continue;
                     }
                 }
+                show(together.raw(i));
                 add(i, alone(session, i, statement));
                 if (most < 2 && i % BATCHING_RETRY_INTERVAL == 0 && !operation.isInTransaction()) {
                     most = 2;
@@ -140,6 +142,13 @@ final class StatementRunner {
         return errors.isEmpty();
     }
 
+    /** Writes to the admin database can hold credentials and keys. */
+    private void show(RawDocument statement) {
+        if (!operation.database().equals("admin")) {
+            operation.examined().setStatement(statement);
+        }
+    }
+
     private void reserveUpserted() {
         if (upsertedBytes > UpsertedIdLimit.MAX_BYTES) {
             throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
@@ -152,9 +161,9 @@ final class StatementRunner {
     }
 
     private static int groupEnd(int from, int limit, Together together) {
-        long bytes = together.size(from);
+        long bytes = together.raw(from).size();
         for (int end = from + 1; end < limit; end++) {
-            bytes += together.size(end);
+            bytes += together.raw(end).size();
             if (bytes > TOGETHER_BYTES_MAX) {
                 return end;
             }

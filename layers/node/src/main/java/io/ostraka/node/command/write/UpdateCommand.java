@@ -87,8 +87,8 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                         namespace, request.statements().get(index), request.bypass(), variables, recorded, operation),
                 new StatementRunner.Together() {
                     @Override
-                    public int size(int index) {
-                        return request.statements().get(index).raw().size();
+                    public RawDocument raw(int index) {
+                        return request.statements().get(index).raw();
                     }
 
                     @Override

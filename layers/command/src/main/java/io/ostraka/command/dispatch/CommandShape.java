@@ -1,6 +1,6 @@
-package io.ostraka.command.admin;
+package io.ostraka.command.dispatch;
 
-import io.ostraka.command.dispatch.TypeNames;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.io.BufferedWriter;
 import java.io.OutputStream;
@@ -12,6 +12,7 @@ import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -21,14 +22,14 @@ import org.bson.codecs.EncoderContext;
 import org.bson.json.JsonWriter;
 
 /** The query shape of a find, distinct or aggregate: the command with filter values replaced by their types. */
-record CommandShape(BsonDocument document) {
+public record CommandShape(BsonDocument document) {
     private static final List<String> OF_FIND =
             List.of("filter", "sort", "projection", "skip", "limit", "collation", "let", "min", "max");
     private static final List<String> OF_DISTINCT = List.of("key", "query", "collation");
     private static final List<String> OF_AGGREGATE = List.of("pipeline", "collation", "let");
 
     /** Returns the shape of a find, distinct or aggregate. */
-    static Optional<CommandShape> of(String database, RawDocument command) {
+    public static Optional<CommandShape> of(String database, RawDocument command) {
         String name = String.valueOf(command.firstName());
         List<String> fields = switch (name) {
             case "find" -> OF_FIND;
@@ -43,56 +44,65 @@ record CommandShape(BsonDocument document) {
                         "cmdNs", new BsonDocument("db", new BsonString(database)).append("coll", command.get(name)))
                 .append("command", new BsonString(name));
         for (String field : fields) {
-            BsonValue value = command.get(field);
-            if (value != null && !(value.isDocument() && value.asDocument().isEmpty())) {
+            RawCursor value = command.find(field);
+            if (value != null && !(value.isDocument() && value.document().isEmpty())) {
                 shape.append(field, part(field, value));
             }
         }
         return Optional.of(new CommandShape(shape));
     }
 
-    private static BsonValue part(String field, BsonValue value) {
+    private static BsonValue part(String field, RawCursor value) {
         return switch (field) {
             case "filter", "query", "skip", "limit", "min", "max", "let" -> typed(value);
             case "pipeline" -> stages(value);
-            default -> value;
+            default -> value.value();
         };
     }
 
-    private static BsonValue stages(BsonValue value) {
-        if (value instanceof BsonArray array) {
-            return new BsonArray(array.stream().map(CommandShape::stages).toList());
+    private static BsonValue stages(RawCursor value) {
+        if (!value.isDocument() && !value.isArray()) {
+            return value.value();
         }
-        if (value instanceof BsonDocument document) {
-            BsonDocument shape = new BsonDocument();
-            document.forEach((name, inner) -> shape.append(
-                    name,
-                    switch (name) {
-                        case "$match", "$limit", "$skip" -> typed(inner);
-                        default -> stages(inner);
-                    }));
-            return shape;
-        }
-        return value;
+        return children(value, child -> switch (child.name()) {
+            case "$match", "$limit", "$skip" -> typed(child);
+            default -> stages(child);
+        });
     }
 
-    private static BsonValue typed(BsonValue value) {
-        if (value instanceof BsonDocument document) {
-            BsonDocument shape = new BsonDocument();
-            document.forEach((name, inner) -> shape.append(name, name.equals("$expr") ? stages(inner) : typed(inner)));
-            return shape;
+    private static BsonValue typed(RawCursor value) {
+        if (value.isDocument() || (value.isArray() && hasOnlyDocuments(value.document()))) {
+            return children(value, child -> child.nameEquals("$expr") ? stages(child) : typed(child));
         }
-        if (value instanceof BsonArray array) {
-            boolean clauses = !array.isEmpty() && array.stream().allMatch(BsonValue::isDocument);
-            return clauses
-                    ? new BsonArray(array.stream().map(CommandShape::typed).toList())
-                    : new BsonString("?array<>");
+        return new BsonString(
+                value.isArray() ? "?array<>" : "?" + (value.isNumber() ? "number" : TypeNames.of(value.type())));
+    }
+
+    private static boolean hasOnlyDocuments(RawDocument array) {
+        for (RawCursor element = array.cursor(); element.next(); ) {
+            if (!element.isDocument()) {
+                return false;
+            }
         }
-        return new BsonString("?" + (value.isNumber() ? "number" : TypeNames.of(value.getBsonType())));
+        return !array.isEmpty();
+    }
+
+    /** Returns a document or array with the shapes of its values. */
+    private static BsonValue children(RawCursor container, Function<RawCursor, BsonValue> shape) {
+        BsonDocument fields = new BsonDocument();
+        BsonArray elements = new BsonArray();
+        for (RawCursor child = container.document().cursor(); child.next(); ) {
+            if (container.isArray()) {
+                elements.add(shape.apply(child));
+            } else {
+                fields.put(child.name(), shape.apply(child));
+            }
+        }
+        return container.isArray() ? elements : fields;
     }
 
     /** The shape's hash, as 64 hexadecimal digits. */
-    String hash() {
+    public String hash() {
         try {
             MessageDigest digest = MessageDigest.getInstance("SHA-256");
             // The JSON of long field names may not fit in the heap.

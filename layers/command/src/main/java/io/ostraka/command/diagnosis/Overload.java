@@ -1,0 +1,219 @@
+package io.ostraka.command.diagnosis;
+
+import io.ostraka.command.admin.Health;
+import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.dispatch.CommandShape;
+import io.ostraka.command.dispatch.OperationDescription;
+import io.ostraka.command.spec.CrudSpecs;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.MessageJson;
+import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.Waits;
+import io.ostraka.core.operation.Workload;
+import java.util.ArrayDeque;
+import java.util.Collections;
+import java.util.Comparator;
+import java.util.Deque;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.Function;
+import java.util.stream.Collectors;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * Samples the queue for the cores, and reports the application that keeps it long, with its most frequent shape. Writes count only if
+ * they scan a collection, because a bulk load is meant to keep the cores busy. Thread-safe.
+ */
+@NullMarked
+public final class Overload implements Health.Diagnosis {
+    private static final int SAMPLES = 10;
+
+    /** The queue must be long in this many of the samples, and in one of the last {@link #RECENT_SAMPLES}. */
+    private static final int LONG_SAMPLES = 5;
+
+    private static final int RECENT_SAMPLES = 3;
+    private static final int MAX_SHAPE_LENGTH = 400;
+
+    /**
+     * An application whose requests fill the queue.
+     *
+     * @param waiting the requests of its most frequent shape
+     * @param others all other requests in the queue
+     */
+    private record Sample(Workload workload, Requests requests, int waiting, int others, boolean abandons) {}
+
+    /** What the requests of one shape have in common. */
+    private record Requests(
+            Client client, String namespace, String command, String shape, Optional<String> hash, String plan) {
+        static Requests of(Operation operation) {
+            RawDocument request = operation
+                    .examined()
+                    .cursor()
+                    .map(OperationStats.Cursor::originatingCommand)
+                    .orElse(operation.request());
+            String shape = CommandShape.of(operation.database(), request)
+                    .map(found -> {
+                        BsonDocument arguments = found.document();
+                        arguments.keySet().removeAll(Set.of("cmdNs", "command"));
+                        return MessageJson.prefix(arguments, MAX_SHAPE_LENGTH);
+                    })
+                    .orElse("");
+            return new Requests(
+                    operation.client(),
+                    OperationDescription.namespace(operation),
+                    Objects.requireNonNullElse(request.firstName(), operation.command()),
+                    shape,
+                    operation.examined().shapeHash().get(),
+                    operation.examined().plan());
+        }
+    }
+
+    private final Operations operations;
+    private final ProcessPlace place;
+    private final int longQueue = 2 * Runtime.getRuntime().availableProcessors();
+
+    /** Newest first. A sample is empty if the queue was short. */
+    private final Deque<Optional<Sample>> samples = new ArrayDeque<>();
+
+    public Overload(Operations operations, ProcessPlace place) {
+        this.operations = operations;
+        this.place = place;
+    }
+
+    /** Must be called once a second. */
+    public void sample() {
+        List<Operation> queue =
+                operations.all().stream().filter(Overload::counts).toList();
+        Optional<Sample> sample = queue.size() < longQueue ? Optional.empty() : largest(queue);
+        synchronized (this) {
+            samples.addFirst(sample);
+            if (samples.size() > SAMPLES) {
+                samples.removeLast();
+            }
+        }
+    }
+
+    private static boolean counts(Operation operation) {
+        return operation.waits().isWaitingFor(Waits.Kind.CORE)
+                && (CrudSpecs.isQuery(operation.command())
+                        || operation.command().equals("getMore")
+                        || operation.examined().plan().equals("COLLSCAN"));
+    }
+
+    private Optional<Sample> largest(List<Operation> queue) {
+        List<Operation> application =
+                largestGroup(queue, operation -> Workload.of(operation).application());
+        if (application.size() < longQueue) {
+            return Optional.empty();
+        }
+        List<Operation> shape = largestGroup(application, Workload::of);
+        Operation example = Collections.min(shape, Comparator.comparingLong(Operation::startedNanos));
+        Workload workload = Workload.of(example);
+        return Optional.of(new Sample(
+                workload,
+                Requests.of(example),
+                shape.size(),
+                queue.size() - shape.size(),
+                workload.isAbandoningRequests()));
+    }
+
+    private static <T> List<T> largestGroup(List<T> all, Function<T, Object> key) {
+        return Collections.max(
+                all.stream()
+                        .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
+                        .values(),
+                Comparator.comparingInt(List::size));
+    }
+
+    @Override
+    public Health.Problem problem() {
+        return Health.Problem.warning(
+                "overload",
+                "Requests are queuing for the cores behind one workload. See health.causes and docs/runbooks/overload.md.");
+    }
+
+    @Override
+    public synchronized List<Health.Cause> causes() {
+        List<Sample> congested = samples.stream().flatMap(Optional::stream).toList();
+        if (congested.size() < LONG_SAMPLES
+                || samples.stream().limit(RECENT_SAMPLES).allMatch(Optional::isEmpty)) {
+            return List.of();
+        }
+        List<Sample> top = largestGroup(congested, Sample::workload);
+        return List.of(
+                describe(top.getFirst(), top.stream().filter(Sample::abandons).count() > 1));
+    }
+
+    private Health.Cause describe(Sample sample, boolean abandons) {
+        Requests requests = sample.requests();
+        String application = ShellText.application(requests.client());
+        String title = (abandons ? "A retry storm of " : "Queries of ") + application
+                + (abandons ? " overloads" : " overload") + " the cores";
+        String facts = sample.waiting() + " of its " + requests.command() + " requests on "
+                + ShellText.quote(requests.namespace()) + " are waiting for a core, beside "
+                + sample.others() + " other requests. One came from "
+                + requests.client().originalAddress() + "."
+                + (requests.shape().isEmpty() ? "" : " Their shape is " + requests.shape() + ".")
+                + (requests.plan().isEmpty() ? "" : " Their plan is " + requests.plan() + ".")
+                + (abandons
+                        ? " They are timing out or losing their clients, and more keep arriving. The application should retry less, and with a backoff."
+                        : "");
+        // A shard applies no query settings to its direct clients.
+        Optional<String> hash = requests.hash()
+                .filter(_ ->
+                        requests.client().ofCluster() || place.shard().get().isEmpty());
+        if (hash.isEmpty()) {
+            return new Health.Cause(
+                    title,
+                    facts
+                            + " The command interrupts only this application's and user's running requests of this kind on this collection. What they have written stays. The application must also stop sending them.",
+                    kill(requests),
+                    "");
+        }
+        return new Health.Cause(
+                title,
+                facts
+                        + " The command rejects this shape with QueryRejectedBySettings for every client with this application name and user, and interrupts their running queries of it. Other clients and shapes are not affected.",
+                place.onDeployment(setting(hash.get(), QuerySettings.REJECT_FROM, requests.client())) + "\n"
+                        + kill(requests),
+                place.onDeployment(setting(hash.get(), QuerySettings.ACCEPT_FROM, requests.client())));
+    }
+
+    private static String setting(String hash, String name, Client client) {
+        return ShellText.adminCommand(new BsonDocument("setQuerySettings", new BsonString(hash))
+                .append(
+                        "settings",
+                        new BsonDocument(
+                                name, QuerySettings.client(client.appName().orElse(""), client.userName()))));
+    }
+
+    private String kill(Requests requests) {
+        Client client = requests.client();
+        BsonDocument filter = requests.hash()
+                .map(hash -> new BsonDocument("queryShapeHash", new BsonString(hash)))
+                .orElseGet(() -> new BsonDocument("ns", new BsonString(requests.namespace()))
+                        .append("command." + requests.command(), new BsonDocument("$exists", BsonBoolean.TRUE))
+                        .append(
+                                "planSummary",
+                                requests.plan().isEmpty() ? BsonNull.VALUE : new BsonString(requests.plan())));
+        filter.append(
+                "appName", client.appName().<BsonValue>map(BsonString::new).orElse(BsonNull.VALUE));
+        client.user().effective().ifPresent(user -> filter.append("effectiveUsers", user.toBson()));
+        boolean throughRouter = place.reachedByRouters().isPresent();
+        String command = "db.getSiblingDB(\"admin\").aggregate([{$currentOp: {allUsers: true"
+                + (throughRouter ? "" : ", localOps: true") + "}}, {$match: " + ShellText.json(filter)
+                + "}]).forEach(op => db.killOp(op.opid))";
+        return throughRouter ? place.onDeployment(command) : place.onThisProcess(command);
+    }
+}
