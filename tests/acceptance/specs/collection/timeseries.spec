@@ -4,6 +4,9 @@ when { drop: "weather" }
 then { ok: 1 }
 when { create: "weather", timeseries: { timeField: "ts", metaField: "sensor", granularity: "minutes" }, expireAfterSeconds: 1000000000 }
 then { ok: 1 }
+when { listCollections: 1, filter: { name: "system.buckets.weather" }, nameOnly: true }
+docs
+  { name: "system.buckets.weather", type: "collection" }
 when { create: "weather", timeseries: { timeField: "ts", metaField: "sensor", granularity: "minutes" }, expireAfterSeconds: 1000000000 }
 then { ok: 1 }
 when { create: "weather", timeseries: { timeField: "ts" } }

@@ -57,3 +57,8 @@ when admin { setQuerySettings: "000000000000000000000000000000000000000000000000
 fails BadValue
 when admin { aggregate: 1, pipeline: [{ $querySettings: { what: 1 } }], cursor: {} }
 fails IDLUnknownField
+# A hash from the log is enough.
+when admin { setQuerySettings: "00000000000000000000000000000000000000000000000000000000000000AB", settings: { reject: true } }
+then { settings: { reject: true } }
+when admin { removeQuerySettings: "00000000000000000000000000000000000000000000000000000000000000AB" }
+then { ok: 1 }

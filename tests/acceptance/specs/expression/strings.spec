@@ -30,6 +30,7 @@ values
   { $strLenCP: "$gone" } -> fails Location34471
 values
   { $substr: ["hello", 1, 3] } -> "ell"
+  { $substr: ["$ts", 0, 99] } -> "Jan  1 00:00:05:3"
   { $substrBytes: ["hello", 1, -1] } -> "ello"
   { $substrBytes: ["hello", 10, 2] } -> ""
   { $substrBytes: ["$s", 0, 3] } -> "Hé"

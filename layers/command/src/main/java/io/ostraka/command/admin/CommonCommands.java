@@ -9,6 +9,7 @@ import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
@@ -30,7 +31,6 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonValue;
 
 /** Creates the commands that members and routers share. */
@@ -139,7 +139,7 @@ public final class CommonCommands {
                 "logicalSessionRecordCache",
                 () -> new BsonDocument(
                                 "activeSessionsCount",
-                                new BsonInt64(parts.sessions().sessions().size()))
+                                Counts.of(parts.sessions().sessions().size()))
                         .append("sessionsCollectionJobCount", new BsonInt32(0))); // there is no such collection
         sections.put("metrics", () -> metrics(parts));
         sections.put("ostraka", () -> ServerStatusCommand.ostraka(parts.process()));

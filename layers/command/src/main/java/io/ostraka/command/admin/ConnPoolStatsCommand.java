@@ -2,13 +2,13 @@ package io.ostraka.command.admin;
 
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.Map;
 import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /**
@@ -58,7 +58,7 @@ public final class ConnPoolStatsCommand {
         shown.append(name(prefix, "inUse"), new BsonInt32(connections.inUse()));
         shown.append(name(prefix, "available"), new BsonInt32(connections.available()));
         shown.append(name(prefix, "leased"), new BsonInt32(0));
-        shown.append(name(prefix, "created"), new BsonInt64(connections.created()));
+        shown.append(name(prefix, "created"), Counts.of(connections.created()));
         shown.append(name(prefix, "refreshing"), new BsonInt32(connections.refreshing()));
         return shown.append(name(prefix, "wasNeverUsed"), new BsonInt32(0));
     }

@@ -47,15 +47,18 @@ public final class ShellText {
                 + ")." + method + "(" + arguments + ")";
     }
 
-    /** Returns a key pattern. A JavaScript object would move names that are numbers to the front, and drop {@code __proto__}. */
-    public static String keyPattern(BsonDocument pattern) {
+    /** Returns the command that creates an index. A JavaScript object would reorder names that are numbers, and drop {@code __proto__}. */
+    public static String createIndex(Namespace namespace, BsonDocument pattern, BsonDocument options) {
         if (pattern.keySet().stream().noneMatch(name -> name.matches("\\d+|__proto__"))) {
-            return json(pattern);
+            return call(namespace, "createIndex", json(pattern) + ", " + json(options));
         }
-        return pattern.entrySet().stream()
+        String fields = pattern.entrySet().stream()
                 .map(field -> "[" + quote(field.getKey()) + ", "
                         + field.getValue().asNumber().intValue() + "]")
-                .collect(Collectors.joining(", ", "new Map([", "])"));
+                .collect(Collectors.joining(", "));
+        return "db.getSiblingDB(" + quote(namespace.database()) + ").runCommand({createIndexes: "
+                + quote(namespace.collection()) + ", indexes: [{key: new Map([" + fields + "]), ..." + json(options)
+                + "}]})";
     }
 
     /** Names a client's application and user. */

@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.Map;
@@ -92,11 +93,11 @@ public final class OpCounters {
 
     /** No error is of the kinds {@code warning}, {@code msg} and {@code tripwire}, and 64-bit counters do not roll over. */
     public BsonDocument asserts() {
-        return new BsonDocument("regular", new BsonInt64(internalErrors.sum()))
-                .append("warning", new BsonInt64(0))
-                .append("msg", new BsonInt64(0))
-                .append("user", new BsonInt64(userErrors.sum()))
-                .append("tripwire", new BsonInt64(0))
-                .append("rollovers", new BsonInt64(0));
+        return new BsonDocument("regular", Counts.of(internalErrors.sum()))
+                .append("warning", Counts.of(0))
+                .append("msg", Counts.of(0))
+                .append("user", Counts.of(userErrors.sum()))
+                .append("tripwire", Counts.of(0))
+                .append("rollovers", Counts.of(0));
     }
 }

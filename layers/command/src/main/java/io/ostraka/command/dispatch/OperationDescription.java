@@ -1,6 +1,7 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.command.session.Sessions;
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -16,8 +17,6 @@ import java.time.format.DateTimeFormatter;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
-import org.bson.BsonInt32;
-import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -61,11 +60,6 @@ public final class OperationDescription {
         return namespace.substring(0, Math.min(namespace.length(), SHOWN_BYTES));
     }
 
-    /** Returns a count as a 32-bit integer if it fits. */
-    public static BsonValue count(long value) {
-        return value == (int) value ? new BsonInt32((int) value) : new BsonInt64(value);
-    }
-
     public static String time(long wallMillis) {
         return TIME.format(Instant.ofEpochMilli(wallMillis));
     }
@@ -77,8 +71,8 @@ public final class OperationDescription {
         stats.shapeHash().get().ifPresent(hash -> fields.put("queryShapeHash", hash));
         if (stats.isAny()) {
             fields.put("planSummary", stats.plan())
-                    .put("keysExamined", count(stats.keys()))
-                    .put("docsExamined", count(stats.documents()));
+                    .put("keysExamined", Counts.of(stats.keys()))
+                    .put("docsExamined", Counts.of(stats.documents()));
             if (stats.sorts()) {
                 fields.put("hasSortStage", true);
             }

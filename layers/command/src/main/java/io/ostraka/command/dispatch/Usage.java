@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.placement.Namespace;
 import java.util.EnumMap;
@@ -10,7 +11,6 @@ import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Predicate;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 import org.bson.BsonString;
 
 /** How much time commands took on each collection, as {@code top} shows. Thread-safe. */
@@ -144,12 +144,10 @@ public final class Usage {
             for (Column column : Column.values()) {
                 shown.append(
                         column.field,
-                        new BsonDocument(
-                                        "time",
-                                        new BsonInt64(row.nanos.get(column).sum() / 1_000))
+                        new BsonDocument("time", Counts.of(row.nanos.get(column).sum() / 1_000))
                                 .append(
                                         "count",
-                                        new BsonInt64(row.counts.get(column).sum())));
+                                        Counts.of(row.counts.get(column).sum())));
             }
             totals.put(namespace, shown);
         });

@@ -9,6 +9,7 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.query.filter.DocumentTest;
+import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexField;
@@ -32,6 +33,8 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class IndexTrial {
+    private static final int ARRAY_SAMPLE = 100;
+
     private final Snapshot snapshot;
     private final ReadableCollection collection;
     private final IndexableQuery query;
@@ -58,6 +61,7 @@ public final class IndexTrial {
 
     /** Returns the keys and documents that the query would examine. It is empty if the planner would not use the index, or if they exceed a limit. */
     public OptionalLong examinedUpTo(long limit) {
+        findArrays();
         if (plan().isEmpty()) {
             return OptionalLong.empty();
         }
@@ -99,8 +103,7 @@ public final class IndexTrial {
         DocumentTest decided = FilterCompiler.compile(query.decidedBy(index.fields()), context);
         DocumentTest whole = FilterCompiler.compile(query.toQuery().filter(), context);
         FindQuery bounds = FindQuery.of(query.scannedBy(index.fields())).collated(query.collation());
-        PlanNode plan = Planner.plan(bounds, CollectionSource.indexes(collection), Optional.empty(), context.limits());
-        try (Execution execution = Execution.open(plan, new CollectionSource(snapshot, collection, false), context)) {
+        try (Execution execution = open(bounds)) {
             try {
                 for (Row row = execution.next(); row != null && scanned <= maxScanned; row = execution.next()) {
                     add(row.document(), decided, whole);
@@ -124,6 +127,25 @@ public final class IndexTrial {
             fetched++;
             matched += whole.test(document) ? 1 : 0;
         }
+        markArrays(document);
+    }
+
+    /** The bounds may hold no document, but the index must hold all. */
+    private void findArrays() {
+        FindQuery first = FindQuery.of(Filter.And.EVERYTHING).limited(ARRAY_SAMPLE);
+        try (Execution execution = open(first)) {
+            for (Row row = execution.next(); row != null; row = execution.next()) {
+                markArrays(row.document());
+            }
+        }
+    }
+
+    private Execution open(FindQuery find) {
+        PlanNode plan = Planner.plan(find, CollectionSource.indexes(collection), Optional.empty(), context.limits());
+        return Execution.open(plan, new CollectionSource(snapshot, collection, false), context);
+    }
+
+    private void markArrays(RawDocument document) {
         for (int i = 0; i < index.fields().size(); i++) {
             multikey |= hasArray(document, index.fields().get(i).path(), 0) ? 1L << i : 0;
         }

@@ -52,11 +52,12 @@ public final class WastefulQueries {
         return examined >= MIN_EXAMINED && examined / MIN_RATIO >= returned;
     }
 
-    /** Identifies the usable indexes of a collection. */
+    /** Identifies a collection's indexes and their states. */
     public static List<Long> indexesOf(ReadableCollection collection) {
         return collection.indexes().stream()
-                .filter(index -> !index.definition().hidden())
-                .map(index -> 2L * index.ident() + (index.isReady() ? 1 : 0))
+                .map(index -> 4L * index.ident()
+                        + (index.isReady() ? 2 : 0)
+                        + (index.definition().hidden() ? 1 : 0))
                 .toList();
     }
 

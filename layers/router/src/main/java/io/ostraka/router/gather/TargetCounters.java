@@ -1,5 +1,6 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.routing.Routing;
 import java.util.EnumMap;
@@ -8,7 +9,6 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.atomic.LongAdder;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
 
 /** To how many shards commands went, since this router was started. Safe for many threads. */
 public final class TargetCounters {
@@ -68,7 +68,7 @@ public final class TargetCounters {
         BsonDocument all = new BsonDocument();
         counts.forEach((kind, reaches) -> {
             BsonDocument each = new BsonDocument();
-            reaches.forEach((reach, sum) -> each.append(reach.shown, new BsonInt64(sum.sum())));
+            reaches.forEach((reach, sum) -> each.append(reach.shown, Counts.of(sum.sum())));
             all.append(kind.name().toLowerCase(Locale.ROOT), each);
         });
         return all;

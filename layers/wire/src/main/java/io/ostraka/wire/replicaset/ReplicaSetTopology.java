@@ -15,7 +15,7 @@ import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
-import org.bson.BsonInt64;
+import org.bson.BsonDouble;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -104,7 +104,8 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
                     .append("ismaster", BsonBoolean.valueOf(primary))
                     .append("hidden", BsonBoolean.FALSE)
                     .append("secondary", BsonBoolean.valueOf(state.isPresent() && !primary));
-            state.ifPresent(member -> description.append("pingTimeMillis", new BsonInt64(member.pingMillis())));
+            state.ifPresent(
+                    member -> description.append("pingTimeMillis", new BsonDouble((double) member.pingMillis())));
             state.filter(member -> !member.tags().isEmpty())
                     .ifPresent(member -> description.append("tags", member.tags()));
             descriptions.add(description);

@@ -32,7 +32,7 @@ import java.util.concurrent.SynchronousQueue;
 import java.util.concurrent.ThreadPoolExecutor;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -114,7 +114,7 @@ public final class WireServer implements AutoCloseable {
         long loadBalanced = clients().stream()
                 .filter(client -> client.connection().isLoadBalanced())
                 .count();
-        return counters.connections().append("loadBalanced", new BsonInt32((int) loadBalanced));
+        return counters.connections().append("loadBalanced", new BsonInt64(loadBalanced));
     }
 
     /** The clients connected now. */

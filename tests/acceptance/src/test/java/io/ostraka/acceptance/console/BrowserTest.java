@@ -4,10 +4,12 @@ import static io.ostraka.acceptance.console.ConsoleCluster.documents;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.junit.jupiter.api.Assumptions.assumeTrue;
 
+import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.Clients;
 import io.ostraka.server.embedded.ClusterSettings;
 import java.io.IOException;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
@@ -64,6 +66,38 @@ class BrowserTest {
                     "click:Compare shard keys",
                     "The best key is {deviceId");
             assertThat(demo.stop()).isZero();
+        }
+    }
+
+    @Test
+    void incidentsShowTheirCausesAsText() throws IOException {
+        try (ConsoleCluster console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(2));
+                Incidents incidents = new Incidents(console.cluster.connectionString(0))) {
+            MongoCollection<Document> accounts = incidents.connect("web").getCollection("accounts");
+            accounts.insertMany(IntStream.range(0, 5_000)
+                    .mapToObj(i -> new Document("_id", i).append("n", i))
+                    .toList());
+            incidents.forgetTransaction("accounts");
+            var _ = incidents.start(() -> accounts.deleteOne(new Document("_id", 1)));
+            incidents.repeat(1, () -> accounts.find(new Document("n", -1)).first());
+            String url = console.http.url();
+
+            visit(
+                    "incident",
+                    url,
+                    "An open transaction blocks writes",
+                    "<b>",
+                    "killSessions",
+                    "lack the index",
+                    "To revert it:",
+                    "dropIndex");
+            visit(
+                    "blocked",
+                    url,
+                    "click:Operations",
+                    "Blocked by the transaction of <b>",
+                    "inactive transaction",
+                    "Waiting for shard0");
         }
     }
 

@@ -11,6 +11,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -32,6 +33,28 @@ class SmallHeapTest {
     @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
     void groupsMoreKeysThanItMayHold() {
         groups(1_000_000, 256);
+    }
+
+    @Test
+    @Tag("long")
+    @Timeout(value = 180, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
+    void anExpressionHoldsALargeArrayOfSmallDocumentsCompactly() {
+        withMember(512, database -> {
+            database.getCollection("one").insertOne(new Document());
+            List<Document> pipeline = Stream.of(
+                            "{$project: {i: {$range: [0, 200000]}}}",
+                            "{$unwind: '$i'}",
+                            "{$replaceWith: {a: '$i', b: 1, c: {d: 1, e: 1}, of: 1}}",
+                            "{$facet: {rows: [{$match: {}}], total: [{$count: 'n'}]}}",
+                            "{$project: {all: {$concatArrays: ['$rows', '$total']}}}",
+                            "{$unwind: '$all'}",
+                            "{$count: 'n'}")
+                    .map(Document::parse)
+                    .toList();
+
+            assertThat(database.getCollection("one").aggregate(pipeline).first())
+                    .containsEntry("n", 200_001);
+        });
     }
 
     @Test

@@ -53,10 +53,14 @@ final class TestAuthority {
 
     /** Creates an intermediate authority, or a root if the parent is null. */
     TestAuthority(Path directory, String subject, TestAuthority parent) throws Exception {
+        this(directory, subject, parent, UNTIL);
+    }
+
+    TestAuthority(Path directory, String subject, TestAuthority parent, Date until) throws Exception {
         this.directory = directory;
         name = new X500Principal(subject);
         TestAuthority issuer = parent == null ? this : parent;
-        certificate = issuer.builder(name, keys, UNTIL)
+        certificate = issuer.builder(name, keys, until)
                 .addExtension(Extension.basicConstraints, true, new BasicConstraints(true))
                 .build(issuer.signer());
         file = write(certificate);

@@ -9,6 +9,7 @@ import static io.ostraka.acceptance.transport.TransportServer.load;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.wire.tls.Expiry;
 import io.ostraka.wire.tls.Tls;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.Link;
@@ -16,6 +17,8 @@ import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.security.Provider;
+import java.time.Instant;
+import java.util.Date;
 import java.util.List;
 import javax.net.ssl.SSLSocket;
 import org.bouncycastle.jce.provider.BouncyCastleProvider;
@@ -57,6 +60,33 @@ class TlsTest {
                     .isEqualTo(plain);
             assertThat(server.acceptsMember(authority.flags("preferTLS", certificate)))
                     .isTrue();
+        }
+    }
+
+    private static Expiry expiry(String flags) {
+        return load(flags).tls().orElseThrow().expiry();
+    }
+
+    @Test
+    void theExpiryCoversIntermediatesAuthoritiesInUseAndRevocationLists() throws Exception {
+        Instant soon = Instant.parse("2100-01-01T00:00:00Z");
+        TestAuthority early = new TestAuthority(directory, "CN=Early", null, Date.from(soon));
+        TestAuthority intermediate = new TestAuthority(directory, "CN=Intermediate", authority, Date.from(soon));
+        Path bundle = Files.writeString(
+                directory.resolve("bundle.pem"), Files.readString(authority.file()) + Files.readString(early.file()));
+        String both = " --tlsMode requireTLS --tlsCAFile " + bundle + " --tlsCertificateKeyFile ";
+
+        assertThat(expiry(both + early.issue(MEMBER).file()))
+                .isEqualTo(new Expiry(soon, "the certificate of CN=Early"));
+        assertThat(expiry(required(intermediate.issueWithChain(MEMBER).file())))
+                .isEqualTo(new Expiry(soon, "the certificate of CN=Intermediate"));
+        assertThat(expiry(member + " --tlsCRLFile " + authority.expiredRevocationList())
+                        .subject())
+                .isEqualTo("the revocation list of CN=Test CA");
+        try (var server = new TransportServer(both + certificate)) {
+            assertThat(server.security().tls().orElseThrow().expiry().time()).isAfter(soon);
+            assertThat(server.acceptsMember(both + early.issue(MEMBER).file())).isTrue();
+            assertThat(server.security().tls().orElseThrow().expiry().time()).isEqualTo(soon);
         }
     }
 

@@ -274,6 +274,9 @@ class StoredDataTest {
                     .containsExactlyInAnyOrderElementsOf(ids);
             assertThat(admin.chunks("old.notes").getLast().getList("history", Document.class))
                     .hasSize(1);
+            notes.createIndex(new Document("a", 1));
+            assertThatThrownBy(() -> notes.createIndex(new Document("a", 2)))
+                    .hasMessageContaining("needs data format 10");
             assertThat(client.getDatabase("old").runCommand(new Document("validate", "notes")))
                     .containsEntry("valid", true);
         }

@@ -101,9 +101,9 @@ public final class MissingIndexes implements Health.Diagnosis {
         Namespace namespace = example.namespace();
         IndexDefinition index = advice.index();
         String name = ShellText.quote(index.name());
-        String pattern = ShellText.keyPattern(index.keyPattern().toBson());
+        BsonDocument pattern = index.keyPattern().toBson();
         String title = "Queries on " + ShellText.quote(namespace.toString())
-                + (advice.hidden() ? " need the hidden index " + name : " lack the index " + pattern);
+                + (advice.hidden() ? " need the hidden index " + name : " lack the index " + ShellText.json(pattern));
         String facts = "One such query examined " + example.examined() + " keys and documents to return "
                 + example.returned() + ". With the index it would examine about " + advice.examined() + ". ";
         if (advice.hidden()) {
@@ -121,7 +121,7 @@ public final class MissingIndexes implements Health.Diagnosis {
                 title,
                 facts
                         + "The command builds it while reads and writes continue. It takes disk space, and slows every write to this collection a little.",
-                place.onDeployment(ShellText.call(namespace, "createIndex", pattern + ", " + ShellText.json(options))),
+                place.onDeployment(ShellText.createIndex(namespace, pattern, options)),
                 place.onDeployment(ShellText.call(namespace, "dropIndex", name)));
     }
 

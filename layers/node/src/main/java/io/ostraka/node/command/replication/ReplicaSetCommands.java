@@ -13,6 +13,7 @@ import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.RetainSnapshotRequest;
 import io.ostraka.command.spec.ReplicationSpecs;
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
@@ -35,6 +36,7 @@ import java.util.OptionalDouble;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -200,9 +202,16 @@ public final class ReplicaSetCommands {
     private BsonDocument config() {
         set.standalone().checkInitiated();
         ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        // The stored form has other number types than MongoDB's reply.
+        BsonDocument shown = config.toBson().append("term", Counts.of(config.term()));
+        for (BsonValue member : shown.getArray("members")) {
+            member.asDocument()
+                    .computeIfPresent(
+                            "priority",
+                            (_, priority) -> new BsonDouble(priority.asNumber().doubleValue()));
+        }
         return new BsonDocument(
-                "config",
-                set.isOfConfigServers() ? config.toBson().append("configsvr", BsonBoolean.TRUE) : config.toBson());
+                "config", set.isOfConfigServers() ? shown.append("configsvr", BsonBoolean.TRUE) : shown);
     }
 
     /** Accepts only the primary as a sync source. */

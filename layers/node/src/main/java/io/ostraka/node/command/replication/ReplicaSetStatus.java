@@ -2,6 +2,7 @@ package io.ostraka.node.command.replication;
 
 import static io.ostraka.core.error.ErrorCode.INVALID_REPLICA_SET_CONFIG;
 
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Async;
@@ -112,7 +113,7 @@ public final class ReplicaSetStatus {
     private BsonDocument self(ReplicaSetConfig.Member self, ReplicaSetConfig config) {
         MemberState state = set.state();
         BsonDocument row = row(self, state, 1)
-                .append("uptime", new BsonInt64(set.uptimeSeconds()))
+                .append("uptime", Counts.of(set.uptimeSeconds()))
                 .append("optime", MemberRole.opTime(snapshots, set))
                 .append("optimeDate", date(snapshots.time()))
                 .append("optimeWritten", MemberRole.opTime(snapshots, set))
@@ -131,7 +132,7 @@ public final class ReplicaSetStatus {
             row.append("maintenanceMode", new BsonInt32(set.maintained()));
         }
         return row.append("configVersion", new BsonInt32(config.version()))
-                .append("configTerm", new BsonInt64(config.term()))
+                .append("configTerm", Counts.of(config.term()))
                 .append("self", BsonBoolean.TRUE)
                 .append("lastHeartbeatMessage", new BsonString(""));
     }
@@ -153,7 +154,7 @@ public final class ReplicaSetStatus {
         if (about.isEmpty()
                 || (!problem.isEmpty() && !about.get().getBoolean("free").getValue())) {
             return row(other, MemberState.DOWN, 0)
-                    .append("uptime", new BsonInt64(0))
+                    .append("uptime", Counts.of(0))
                     .append("optime", new BsonDocument("ts", new BsonTimestamp(0)).append("t", new BsonInt64(-1)))
                     .append("optimeDate", new BsonDateTime(0))
                     .append("lastHeartbeat", now)
@@ -164,7 +165,9 @@ public final class ReplicaSetStatus {
         String source = state == MemberState.PRIMARY ? "" : set.primary().orElse("");
         BsonDocument opTime = new BsonDocument("ts", told.get("ts")).append("t", told.get("t"));
         BsonDocument row = row(other, state, 1)
-                .append("uptime", told.get("uptime", new BsonInt64(0)))
+                .append(
+                        "uptime",
+                        Counts.of(told.getNumber("uptime", new BsonInt32(0)).longValue()))
                 .append("optime", opTime)
                 .append("optimeDurable", opTime)
                 .append("optimeWritten", opTime)
@@ -187,7 +190,7 @@ public final class ReplicaSetStatus {
         }
         // The configuration is replicated, so a caught-up member has the same one.
         return row.append("configVersion", new BsonInt32(config.version()))
-                .append("configTerm", new BsonInt64(config.term()));
+                .append("configTerm", Counts.of(config.term()));
     }
 
     private static BsonDocument row(ReplicaSetConfig.Member each, MemberState state, int health) {
