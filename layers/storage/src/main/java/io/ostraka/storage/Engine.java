@@ -40,7 +40,7 @@ public final class Engine implements AutoCloseable {
 
     private final Path folder;
     private final StorageResources resources;
-    private final WriteOptions synced = new WriteOptions().setSync(true);
+    private final WriteOptions synced;
     private final WriteOptions unlogged = new WriteOptions().setDisableWAL(true);
 
     private volatile StoreHandles opened;
@@ -59,6 +59,7 @@ public final class Engine implements AutoCloseable {
     private Engine(Path folder, StorageResources resources, StoreHandles opened) {
         this.folder = folder;
         this.resources = resources;
+        synced = new WriteOptions().setSync(resources.syncsWrites());
         this.opened = opened;
         idle = new IteratorPool(resources.limits().memtableBytes(), this::closeIdle);
         files = new StoreFiles(this, resources.openStores());
@@ -90,6 +91,11 @@ public final class Engine implements AutoCloseable {
 
     public Path folder() {
         return folder;
+    }
+
+    /** False only for temporary data. */
+    public boolean syncsWrites() {
+        return resources.syncsWrites();
     }
 
     public StorageLimits limits() {

@@ -25,6 +25,7 @@ public final class StorageResources implements AutoCloseable {
     private final StorageLimits limits;
     private final int maxOpenFiles;
     private final long ballastBytes;
+    private final boolean synced;
     private final Cache cache;
     private final Optional<RateLimiter> rateLimiter;
     private final ValueReader values = new ValueReader();
@@ -35,7 +36,8 @@ public final class StorageResources implements AutoCloseable {
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
 
-    private StorageResources(StorageLimits limits, int processors, int members, long ballastBytes) {
+    private StorageResources(StorageLimits limits, int processors, int members, long ballastBytes, boolean synced) {
+        this.synced = synced;
         this.ballastBytes = ballastBytes;
         this.limits = limits;
         maxOpenFiles = openFilesPerStore(members);
@@ -61,17 +63,26 @@ public final class StorageResources implements AutoCloseable {
 
     /** Opens the resources of a process that runs several members. */
     public static StorageResources open(StorageLimits limits, int members) {
-        return open(limits, members, 0);
+        return open(limits, members, 0, true);
+    }
+
+    /** Opens the resources of members whose data is deleted when the process ends. Their writes are not synced. */
+    public static StorageResources openUnsynced(StorageLimits limits, int members) {
+        return open(limits, members, 0, false);
     }
 
     /** Opens the resources of a server process with one member, which keeps a {@link Ballast}. */
     public static StorageResources openWithBallast(StorageLimits limits) {
-        return open(limits, 1, Ballast.STANDARD_BYTES);
+        return open(limits, 1, Ballast.STANDARD_BYTES, true);
     }
 
-    private static StorageResources open(StorageLimits limits, int members, long ballastBytes) {
+    private static StorageResources open(StorageLimits limits, int members, long ballastBytes, boolean synced) {
         NativeLibrary.load();
-        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballastBytes);
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballastBytes, synced);
+    }
+
+    boolean syncsWrites() {
+        return synced;
     }
 
     public long ballastBytes() {

@@ -13,6 +13,7 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.storage.StorageLimits;
@@ -29,6 +30,7 @@ import io.ostraka.wire.transport.Sockets;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -93,8 +95,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ? Optional.of(new PartitionedNetwork(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock))))
                 : Optional.empty();
         faults = new ClusterFaults(network, clock, this::reopen);
-        resources = StorageResources.open(
-                StorageLimits.forCache(settings.memoryBytes()), (settings.shards() + 1) * settings.members());
+        resources = folder.temporary() && settings.members() == 1
+                ? StorageResources.openUnsynced(StorageLimits.forCache(settings.memoryBytes()), settings.shards() + 1)
+                : StorageResources.open(
+                        StorageLimits.forCache(settings.memoryBytes()), (settings.shards() + 1) * settings.members());
     }
 
     /** Starts the smallest cluster that spreads data: {@link ClusterSettings#DEFAULT}. */
@@ -239,10 +243,20 @@ public final class EmbeddedCluster implements AutoCloseable {
                 hooks,
                 options.arguments(),
                 options.parsed(),
-                security.parameters(),
+                parameters(options),
                 clock,
                 ids,
                 security.settings());
+    }
+
+    /** The members share their compiled code, so a fixed rate of mirrored reads keeps them from asking for more while they are new. */
+    private StartParameters parameters(EmbeddedOptions options) {
+        StartParameters common = security.parameters();
+        Map<String, String> all = new HashMap<>(common.others());
+        if (options.isMember()) {
+            all.put("mirrorReads", "{samplingRate: 0.01}");
+        }
+        return new StartParameters(common.sessionTimeout(), common.testCommands(), all);
     }
 
     private EmbeddedSet set(MemberProcess.Kind kind, String name, int place, ExecutorService threads) {

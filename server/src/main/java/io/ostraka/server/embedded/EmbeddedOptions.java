@@ -28,6 +28,10 @@ record EmbeddedOptions(List<String> arguments, BsonDocument parsed) {
                 .with("--dbpath=" + directory, "storage", "dbPath", new BsonString(directory));
     }
 
+    boolean isMember() {
+        return parsed.containsKey("replication");
+    }
+
     /** Adds the options that all servers of a cluster have. */
     EmbeddedOptions listening(List<String> bindIps, int port, Optional<Path> keyFile) {
         String addresses = String.join(",", bindIps);

@@ -30,6 +30,8 @@ import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.command.support.WriteConcern;
 import io.ostraka.node.member.Member;
+import io.ostraka.node.mirror.MirrorReceiver;
+import io.ostraka.node.mirror.MirroredReads;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.QueryLimits;
@@ -221,7 +223,8 @@ final class Foundation implements AutoCloseable {
             DefaultConcerns concerns,
             QueryRules rules,
             ClientGate gate,
-            QueryAnalyzer analyzer) {
+            QueryAnalyzer analyzer,
+            MirroredReads mirrored) {
         AccessControl control =
                 access.forMember(new ProcessState(() -> dispatcher.table(), cursors, operations), member);
 
@@ -240,9 +243,11 @@ final class Foundation implements AutoCloseable {
         dispatcher.reportLatencyTo(member.background()::recordLatency);
         settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
+        dispatcher.timeWith(mirrored);
         dispatcher.tellStateBy(() -> topology.versionOfError(told.isWritable()));
         server = new WireServer(new WireServer.Parts(
-                tests ? failPoints.before(dispatcher::run, table) : dispatcher::run,
+                new MirrorReceiver(member.snapshots(), time, settings.clock(), mirrored, table, operations, cursors)
+                        .before(tests ? failPoints.before(dispatcher::run, table) : dispatcher::run),
                 operations,
                 cursors,
                 Optional.of(settings.key()),

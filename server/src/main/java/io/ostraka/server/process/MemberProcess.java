@@ -30,6 +30,7 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.HistoryRetention;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.MemberSettings;
+import io.ostraka.node.mirror.MirroredReads;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.replicaset.DamagedMember;
@@ -139,6 +140,7 @@ public final class MemberProcess implements AutoCloseable {
     private final SynonymCollections synonyms;
     private final ClusterRole cluster;
     private final Overload overload;
+    private final MirroredReads mirrored;
     private final MissingIndexes missingIndexes;
     private final boolean strictStandalone;
     private volatile Balancer.Limits balancerLimits;
@@ -198,6 +200,7 @@ public final class MemberProcess implements AutoCloseable {
             health.addDiagnosis(overload);
             missingIndexes = new MissingIndexes(member.snapshots(), member::context, place);
             health.addDiagnosis(missingIndexes);
+            mirrored = new MirroredReads(member.set(), member.snapshots(), client.join());
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
             ClusterFence fence =
                     new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
@@ -209,7 +212,8 @@ public final class MemberProcess implements AutoCloseable {
                     member.concerns(),
                     member.rules(),
                     cluster.gate(),
-                    analyzer);
+                    analyzer,
+                    mirrored);
             trackUsage();
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             startTasks(process);
@@ -250,6 +254,7 @@ public final class MemberProcess implements AutoCloseable {
             foundation.runMaintenance();
             member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();
+            mirrored.updateTargets(foundation.tasks());
             member.failure().ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance);
         });
     }
@@ -374,6 +379,7 @@ public final class MemberProcess implements AutoCloseable {
         });
         sections.put("electionMetrics", () -> new BsonDocument("numElectionsWon", new BsonInt64(elections.sum())));
         sections.put("queryAnalyzers", analyzer::status);
+        sections.put("mirroredReads", mirrored::status);
         sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
@@ -420,6 +426,7 @@ public final class MemberProcess implements AutoCloseable {
                         Integer.MAX_VALUE,
                         flow::setMinTicketsPerSecond),
                 diskReserve(),
+                mirrored.parameter(),
                 keySampling(),
                 Parameters.Parameter.number(
                         "autoMergerIntervalSecs",

@@ -44,7 +44,7 @@ public final class Main {
                    ostraka bench outages DIR [SEED ...]  a bystander during five kinds of overload, beside MongoDB or another release
                    ostraka bench scripts DIR [SHAPE [ORDERS [PATTERN]]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench rebalance DIR [shards ORDERS]  migration and resharding beside MongoDB
-                   ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover
+                   ostraka bench size DIR [CASE ...]   uncached (beside MongoDB), files, collections, apply, expiry, failover, stepdown, cold-stepdown, after-load
                    ostraka bench size DIR add|grow [NAME=VALUE ...]   add a shard, or go from three to six and back
                    ostraka bench size DIR spread [NAME=VALUE ...]     spread and reshard a collection that was loaded unsharded
                    ostraka bench size DIR tenants [NAME=VALUE ...]    uncached reads by shard key, after a load

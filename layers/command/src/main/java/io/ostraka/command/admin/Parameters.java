@@ -129,6 +129,9 @@ public final class Parameters {
         }
     }
 
+    /** Earlier releases started with any value of these. */
+    private static final Set<String> FORMERLY_IGNORED = Set.of("autoMergerIntervalSecs", "mirrorReads");
+
     private static final BsonInt32 MAX_DEPTH = new BsonInt32(180);
     private static final Logger LOG = LoggerFactory.getLogger("COMMAND");
 
@@ -166,14 +169,14 @@ public final class Parameters {
                 try {
                     BsonValue unused = store(byName.get(name), value(text));
                 } catch (CommandException e) {
-                    if (implemented.contains(name)) {
+                    if (implemented.contains(name) && !FORMERLY_IGNORED.contains(name)) {
                         throw e;
                     }
                     // Release 0.3.0 started with any value of these.
                     LogEvent.log(
                             LOG.atWarn().addKeyValue("startupWarning", true),
                             20_001_964,
-                            "Starting without --setParameter {name}, which has no effect: {reason}",
+                            "Starting without --setParameter {name}: {reason}",
                             name,
                             e.getMessage());
                 }

@@ -87,7 +87,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             boolean single,
             boolean noTimeout,
             Operation operation) {
-        totalOpened.increment();
+        totalOpened.add(operation.isAnalysis() ? 0 : 1);
         boolean keep = false;
         try {
             boolean ended = cursor.fill(batch.chargedTo(operation, single), operation);

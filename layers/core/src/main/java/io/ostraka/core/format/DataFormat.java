@@ -104,7 +104,9 @@ public enum DataFormat {
     /** A resharding recipient can write its documents in key order. An earlier primary would clone those again. */
     SORTED_CLONES(9),
     /** Two indexes can differ only in the numbers of their key patterns. Earlier releases could not build the second for a migration. */
-    DISTINCT_KEY_NUMBERS(10);
+    DISTINCT_KEY_NUMBERS(10),
+    /** A member that supports this format accepts mirrored reads, whether or not the format is enabled. */
+    MIRRORED_READS(10);
 
     /** The version of a directory until its replica set enables a newer one. */
     public static final int FIRST = 1;

@@ -180,12 +180,16 @@ public final class Snapshot implements AutoCloseable {
 
     /** Counts the use of an index by a plan. */
     void used(IndexEntry index) {
-        learned.uses().used(index.ident());
+        if (sampled) {
+            learned.uses().used(index.ident());
+        }
     }
 
     /** Counts a collection scan. */
     void scanned(ReadableCollection collection, boolean tailable) {
-        learned.scans().began(collection.ident(), tailable);
+        if (sampled) {
+            learned.scans().began(collection.ident(), tailable);
+        }
     }
 
     /** The cache of record IDs by {@code _id}. */
@@ -237,7 +241,7 @@ public final class Snapshot implements AutoCloseable {
         return (sampled ? learned.keys() : KeySampler.DISABLED).reader(collection);
     }
 
-    /** Keeps the reads of this snapshot out of the heat map and the balancer's load. */
+    /** Keeps the reads of this snapshot out of the heat map, the balancer's load, and the statistics of indexes and scans. */
     public void excludeFromSampling() {
         sampled = false;
     }

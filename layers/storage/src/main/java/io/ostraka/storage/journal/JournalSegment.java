@@ -34,6 +34,7 @@ final class JournalSegment implements AutoCloseable {
     private static final SecureRandom SALTS = new SecureRandom();
 
     private final FileChannel file;
+    private final boolean synced;
     private final long salt = SALTS.nextLong() | 1;
     private final CRC32C checksum = new CRC32C();
 
@@ -44,7 +45,8 @@ final class JournalSegment implements AutoCloseable {
     private long fileBytes;
     private long lastRecordOffset;
 
-    private JournalSegment(FileChannel file, ByteBuffer buffer) {
+    private JournalSegment(FileChannel file, ByteBuffer buffer, boolean synced) {
+        this.synced = synced;
         this.file = file;
         this.buffer = buffer.clear();
     }
@@ -54,10 +56,11 @@ final class JournalSegment implements AutoCloseable {
     }
 
     /** Writes a header to {@code spare}, which may exist, and then durably renames it to {@code path}. */
-    static JournalSegment create(Path spare, Path path, long firstIndex, ByteBuffer buffer) throws IOException {
+    static JournalSegment create(Path spare, Path path, long firstIndex, ByteBuffer buffer, boolean synced)
+            throws IOException {
         FileChannel file = FileChannel.open(spare, StandardOpenOption.CREATE, StandardOpenOption.WRITE);
         try {
-            JournalSegment segment = new JournalSegment(file, buffer);
+            JournalSegment segment = new JournalSegment(file, buffer, synced);
             segment.fileBytes = file.size();
             segment.put(ByteBuffer.allocate(HEADER_BYTES - Integer.BYTES)
                     .putInt(VERSION)
@@ -119,7 +122,9 @@ final class JournalSegment implements AutoCloseable {
             buffer.put(ZEROS, 0, Math.min(PAGE_BYTES, padded - buffer.position()));
         }
         writeBuffer();
-        file.force(false);
+        if (synced) {
+            file.force(false);
+        }
         int complete = end / PAGE_BYTES * PAGE_BYTES;
         buffer.limit(end).position(complete).compact();
         bufferOffset += complete;

@@ -83,7 +83,8 @@ public final class JournalWriter {
 
     private synchronized JournalSegment startSegment(long firstIndex) throws IOException {
         closeSegment();
-        JournalSegment segment = JournalSegment.create(takeSpare(), path(firstIndex), firstIndex, buffer);
+        JournalSegment segment =
+                JournalSegment.create(takeSpare(), path(firstIndex), firstIndex, buffer, engine.syncsWrites());
         current = segment;
         segments.add(firstIndex);
         Files.writeString(directory.resolve(NEWEST), name(firstIndex));

@@ -19,8 +19,18 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
-    private static final List<String> CASES =
-            List.of("uncached", "files", "collections", "apply", "expiry", "failover", "large", "logs");
+    private static final List<String> CASES = List.of(
+            "uncached",
+            "files",
+            "collections",
+            "apply",
+            "expiry",
+            "failover",
+            "large",
+            "logs",
+            "stepdown",
+            "cold-stepdown",
+            "after-load");
     private static final List<String> MOVE_CASES = List.of("add", "grow", "tenants", "spread");
 
     private SizeBench() {}
@@ -45,6 +55,8 @@ public final class SizeBench {
             deleteData();
             switch (name) {
                 case "uncached" -> UncachedCase.run(Path.of(arguments.getFirst()));
+                case "stepdown", "cold-stepdown" -> StepDownCase.run(settings.mongodb(), name.startsWith("cold"));
+                case "after-load" -> AfterLoadCase.run(settings.mongodb());
                 case "add" -> MoveCases.addShard(settings);
                 case "grow" -> MoveCases.growAndShrink(settings);
                 case "spread" -> SpreadCase.run(settings);

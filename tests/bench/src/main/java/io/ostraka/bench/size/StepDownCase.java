@@ -1,0 +1,112 @@
+package io.ostraka.bench.size;
+
+import com.mongodb.MongoNodeIsRecoveringException;
+import com.mongodb.MongoNotPrimaryException;
+import com.mongodb.MongoWriteConcernException;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Accumulators;
+import com.mongodb.client.model.Aggregates;
+import com.mongodb.client.model.Sorts;
+import java.io.IOException;
+import java.nio.file.Path;
+import java.util.List;
+import java.util.SplittableRandom;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+
+/** Measures the speed of a mixed load just after a step-down, as a share of its speed before. */
+@NullMarked
+final class StepDownCase {
+    private static final int THREADS = 8;
+    private static final int WARM_SECONDS = Integer.getInteger("ostraka.warmSeconds", 120);
+    private static final int BEFORE_SECONDS = 20;
+    private static final int AFTER_SECONDS = 25;
+
+    /** Four times the cache of {@link #UNCACHED_GB}. */
+    private static final int UNCACHED_EVENTS = 1_000_000;
+
+    private static final String UNCACHED_GB = "0.25";
+
+    private StepDownCase() {}
+
+    static void run(Path mongodb, boolean uncached) throws IOException {
+        for (Side side : Side.all(mongodb)) {
+            SizeBench.deleteData();
+            String cache = uncached ? UNCACHED_GB : "0.5";
+            try (Server first = side.start(0, "--wiredTigerCacheSizeGB", cache);
+                    Server second = side.start(1, "--wiredTigerCacheSizeGB", cache);
+                    Server third = side.start(2, "--wiredTigerCacheSizeGB", cache)) {
+                first.initiate(second, third);
+                measure(side, List.of(first, second, third), uncached);
+            }
+        }
+    }
+
+    private static void measure(Side side, List<Server> members, boolean uncached) {
+        String hosts = members.stream().map(member -> member.host).collect(Collectors.joining(","));
+        int count = uncached ? UNCACHED_EVENTS : 50_000;
+        try (MongoClient client = MongoClients.create("mongodb://" + hosts + "/?replicaSet=rs&w=majority")) {
+            MongoCollection<BsonDocument> events =
+                    client.getDatabase("bench").getCollection("events", BsonDocument.class);
+            Events.createIndexes(events);
+            Events.load(events, 0, count);
+            try (PageCacheEvictor _ = new PageCacheEvictor(uncached ? members.toArray(Server[]::new) : new Server[0])) {
+                AtomicLongArray perSecond = new AtomicLongArray(WARM_SECONDS + AFTER_SECONDS + 10);
+                long start = System.nanoTime();
+                CompletableFuture<?> stepDown = CompletableFuture.runAsync(
+                        () -> members.stream()
+                                .filter(Server::isPrimary)
+                                .findFirst()
+                                .orElseThrow()
+                                .admin("{replSetStepDown: 60}"),
+                        CompletableFuture.delayedExecutor(WARM_SECONDS, TimeUnit.SECONDS));
+                var _ = Clients.run(THREADS, WARM_SECONDS + AFTER_SECONDS, 1, random -> {
+                    operate(events, random, (long) (count * Math.pow(random.nextDouble(), uncached ? 8 : 1)));
+                    perSecond.incrementAndGet(Math.min(perSecond.length() - 1, (int) SizeBench.secondsSince(start)));
+                });
+                stepDown.join();
+                double before = mean(perSecond, WARM_SECONDS - BEFORE_SECONDS, WARM_SECONDS);
+                SizeBench.print(
+                        "%s: %.0f operations a second before the step-down; seconds 3 to 10 after it: %.2f of that; seconds 11 to 25: %.2f",
+                        side.name(),
+                        before,
+                        mean(perSecond, WARM_SECONDS + 2, WARM_SECONDS + 10) / before,
+                        mean(perSecond, WARM_SECONDS + 10, WARM_SECONDS + AFTER_SECONDS) / before);
+            }
+        }
+    }
+
+    private static double mean(AtomicLongArray counts, int from, int to) {
+        return IntStream.range(from, to).mapToLong(counts::get).average().orElseThrow();
+    }
+
+    private static void operate(MongoCollection<BsonDocument> events, SplittableRandom random, long number) {
+        BsonDocument tenant = new BsonDocument("tenant", Events.key(number).get("tenant"));
+        try {
+            switch (random.nextInt(5)) {
+                case 0 -> Events.find(events, number);
+                case 1 ->
+                    events.find(tenant).sort(Sorts.descending("_id")).limit(10).forEach(_ -> {});
+                case 2 ->
+                    events.aggregate(List.of(
+                                    Aggregates.match(tenant),
+                                    Aggregates.limit(10),
+                                    Aggregates.group("$status", Accumulators.sum("views", "$views"))))
+                            .forEach(_ -> {});
+                case 3 -> events.countDocuments(tenant);
+                default -> Events.update(events, number);
+            }
+        } catch (MongoNotPrimaryException
+                | MongoNodeIsRecoveringException
+                | MongoWriteConcernException duringStepDown) {
+            SizeBench.pause(10);
+        }
+    }
+}
