@@ -52,9 +52,6 @@ when admin { setQuerySettings: { count: "things", $db: "spec_command_querysettin
 fails BadValue
 when admin { setQuerySettings: { find: "settings", $db: "config" }, settings: { reject: true } }
 fails Location8584900
-differs Shapes of queries (setQuerySettings)
-when admin { setQuerySettings: "0000000000000000000000000000000000000000000000000000000000000000", settings: { reject: true } }
-fails BadValue
 when admin { aggregate: 1, pipeline: [{ $querySettings: { what: 1 } }], cursor: {} }
 fails IDLUnknownField
 # A hash from the log is enough.

@@ -1,7 +1,7 @@
 package io.ostraka.command.admin;
 
 import io.ostraka.command.dispatch.OperationDescription;
-import io.ostraka.command.session.Sessions;
+import io.ostraka.command.dispatch.SessionIds;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -99,7 +99,7 @@ public final class CurrentOperations {
                 .put("host", process.host())
                 .put("desc", "inactive transaction")
                 .elements(OperationDescription.client(transaction.holder().client()))
-                .put("lsid", Sessions.withUser(transaction.session().lsid()))
+                .put("lsid", SessionIds.withUser(transaction.session().lsid()))
                 .put("transaction", OperationDescription.transaction(transaction, clock.wallMillis()))
                 .put("waitingForLock", false)
                 .put("active", false)
@@ -115,7 +115,7 @@ public final class CurrentOperations {
                 .put("microsecs_running", micros)
                 .put("op", OperationDescription.kind(operation.command()))
                 .put("ns", OperationDescription.namespace(operation));
-        operation.options().lsid().ifPresent(lsid -> row.put("lsid", Sessions.withUser(lsid)));
+        operation.options().lsid().ifPresent(lsid -> row.put("lsid", SessionIds.withUser(lsid)));
         if (transaction.isPresent()) {
             row.put("transaction", OperationDescription.transaction(transaction.get(), clock.wallMillis()));
         } else if (operation.isInTransaction()) {

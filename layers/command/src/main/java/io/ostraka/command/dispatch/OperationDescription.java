@@ -1,6 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.Counts;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -112,7 +111,7 @@ public final class OperationDescription {
         }
         holder.transaction()
                 .ifPresent(session ->
-                        fields.put("lsid", Sessions.withUser(session.lsid())).put("txnNumber", session.txnNumber()));
+                        fields.put("lsid", SessionIds.withUser(session.lsid())).put("txnNumber", session.txnNumber()));
         fields.put("client", holder.client().originalAddress());
         holder.client().appName().ifPresent(name -> fields.put("appName", name));
         holder.client().user().effective().ifPresent(user -> fields.put("effectiveUsers", user.toBson()));

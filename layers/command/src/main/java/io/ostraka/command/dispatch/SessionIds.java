@@ -1,14 +1,21 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import java.util.HexFormat;
+import org.bson.BsonBinary;
 import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /** Validates session IDs where they enter a process. Every field has a fixed size, so limits on entries limit bytes. */
 @NullMarked
 public final class SessionIds {
+    /** The user digest without authentication: the SHA-256 of no bytes. */
+    private static final BsonBinary NOBODY =
+            new BsonBinary(HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"));
+
     private static final int UUID_BYTES = 16;
     private static final int DIGEST_BYTES = 32;
     private static final int BINARY_HEADER_BYTES = 5;
@@ -47,5 +54,12 @@ public final class SessionIds {
         if (!valid) {
             throw ErrorCode.TYPE_MISMATCH.because("BSON field 'lsid.%s' must be %s", field.name(), expected);
         }
+    }
+
+    /** Returns a session ID with its {@code uid}, which is omitted without authentication. */
+    public static RawDocument withUser(RawDocument lsid) {
+        return lsid.find("uid") != null
+                ? lsid
+                : new RawBuilder().elements(lsid).put("uid", NOBODY).build();
     }
 }

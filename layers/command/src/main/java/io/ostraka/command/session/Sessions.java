@@ -1,19 +1,17 @@
 package io.ostraka.command.session;
 
 import io.ostraka.command.dispatch.KnownSessions;
+import io.ostraka.command.dispatch.SessionIds;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
 import java.time.Duration;
 import java.util.ArrayList;
-import java.util.HexFormat;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
-import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 
 /** The sessions seen by this process, with least-recently-used eviction. Thread-safe. */
@@ -23,10 +21,6 @@ public final class Sessions implements KnownSessions {
 
     /** The default capacity. */
     public static final int DEFAULT_MAX = 100_000;
-
-    /** The user digest without authentication: the SHA-256 of no bytes. */
-    private static final BsonBinary NOBODY =
-            new BsonBinary(HexFormat.of().parseHex("e3b0c44298fc1c149afbf4c8996fb92427ae41e4649b934ca495991b7852b855"));
 
     /** A session keeps its position in the queue for this long, so that most requests take no lock. */
     private static final long REQUEUE_NANOS = 1_000_000_000;
@@ -101,18 +95,10 @@ public final class Sessions implements KnownSessions {
     public synchronized List<RawDocument> shown() {
         List<RawDocument> shown = new ArrayList<>();
         queue.forEach(lsid -> shown.add(new RawBuilder()
-                .put("_id", withUser(lsid))
+                .put("_id", SessionIds.withUser(lsid))
                 .put("lastUse", new BsonDateTime(lastUse.get(lsid).wallMillis()))
                 .build()));
         return shown;
-    }
-
-    /** Returns a session ID with its {@code uid}, which is omitted without authentication. */
-    public static RawDocument withUser(RawDocument lsid) {
-        RawCursor user = lsid.find("uid");
-        return user != null
-                ? lsid
-                : new RawBuilder().elements(lsid).put("uid", NOBODY).build();
     }
 
     public synchronized int size() {

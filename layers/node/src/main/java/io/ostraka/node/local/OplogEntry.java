@@ -1,7 +1,7 @@
 package io.ostraka.node.local;
 
 import io.ostraka.command.cursor.BatchReply;
-import io.ostraka.command.session.Sessions;
+import io.ostraka.command.dispatch.SessionIds;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.Catalog;
@@ -97,7 +97,7 @@ final class OplogEntry {
     private RawBuilder begin() {
         RawBuilder entry = new RawBuilder(512);
         statement.ifPresent(
-                of -> entry.put("lsid", Sessions.withUser(of.lsid())).put("txnNumber", of.txnNumber()));
+                of -> entry.put("lsid", SessionIds.withUser(of.lsid())).put("txnNumber", of.txnNumber()));
         return entry;
     }
 

@@ -1,6 +1,6 @@
 package io.ostraka.node.watch;
 
-import io.ostraka.command.session.Sessions;
+import io.ostraka.command.dispatch.SessionIds;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.ResumeToken;
 import io.ostraka.core.bson.FieldLookup;
@@ -126,7 +126,7 @@ final class ChangeEvents {
         RawBuilder event = begin(row, type, ResumeToken.Kind.EVENT);
         header.statement()
                 .filter(of -> of.number() == OplogRow.Statement.OF_TRANSACTION)
-                .ifPresent(of -> event.put("txnNumber", of.txnNumber()).put("lsid", Sessions.withUser(of.lsid())));
+                .ifPresent(of -> event.put("txnNumber", of.txnNumber()).put("lsid", SessionIds.withUser(of.lsid())));
         if (header.kind() == OplogRow.Kind.INSERT || header.kind() == OplogRow.Kind.UPDATE && replaces) {
             event.put("fullDocument", row.after().orElseThrow());
         } else if (header.kind() == OplogRow.Kind.UPDATE) {

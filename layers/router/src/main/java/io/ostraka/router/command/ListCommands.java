@@ -4,6 +4,7 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.request.catalog.ListCollectionsRequest;
 import io.ostraka.command.request.catalog.ListDatabasesRequest;
+import io.ostraka.command.request.catalog.ListedBuckets;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -80,7 +81,16 @@ final class ListCommands {
         RawDocument command = Forward.without(operation.request(), Set.of("filter", "cursor", "nameOnly"))
                 .put("nameOnly", request.nameOnly() && request.filter().isEmpty())
                 .build();
-        return list(request.database(), command, request.filter(), operation).stream()
+        List<RawDocument> rows = new ArrayList<>(list(request.database(), command, request.filter(), operation));
+        ListedBuckets.seriesOf(request.filter())
+                .filter(_ -> rows.stream().noneMatch(wanted::test))
+                .ifPresent(series -> list(
+                                request.database(),
+                                command,
+                                new RawBuilder().put("name", series).build(),
+                                operation)
+                        .forEach(row -> ListedBuckets.rowOf(row).ifPresent(rows::add)));
+        return rows.stream()
                 .filter(wanted::test)
                 .map(row -> request.nameOnly()
                         ? new RawBuilder()

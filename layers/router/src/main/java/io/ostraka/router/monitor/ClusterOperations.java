@@ -100,7 +100,8 @@ final class ClusterOperations {
         command.keySet()
                 .removeIf(name -> !name.equals("$truncated") && !name.equals("comment") && Fields.isGeneric(name));
         String json = command.isEmpty() ? text(operation, "desc") : Replies.shell(command);
-        String name = command.isEmpty() ? "" : command.getFirstKey();
+        boolean idle = text(operation, "type").equals("idleSession");
+        String name = idle ? "transaction" : command.isEmpty() ? "" : command.getFirstKey();
         boolean internal = name.startsWith("_") || !operation.containsKey("connectionId");
         Document described = process.toDocument()
                 .append("ns", text(operation, "ns"))
@@ -132,7 +133,7 @@ final class ClusterOperations {
                             .append("appName", text(holder, "appName"))
                             .append("seconds", number(holder, "secs_running")));
         }
-        if (text(operation, "type").equals("idleSession") && !flag(section(operation, "transaction"), "prepared")) {
+        if (idle && !flag(section(operation, "transaction"), "prepared")) {
             described.append(
                     "killCommand",
                     ShellText.killSession(section(operation, "lsid"))

@@ -66,8 +66,8 @@ class ConsoleDetailsTest {
             running.removeIf(operation -> operation.getString("ns").startsWith("config."));
             assertThat(running)
                     .map(operation -> operation.get("shard") + " " + operation.get("name") + " " + operation.get("ns"))
-                    .containsExactlyInAnyOrder("null update d.locked", "shard0 update d.locked");
-            running.removeIf(operation -> operation.get("shard") == null);
+                    .containsExactlyInAnyOrder("null update d.locked", "shard0 update d.locked", "shard0 transaction ");
+            running.removeIf(operation -> !operation.getBoolean("waitingForLock"));
             runShellCommand(running.getLast().getString("killCommand"));
             assertThatThrownBy(waiting::get).hasMessageContaining("11601");
         }

@@ -218,7 +218,7 @@ class ProgressShownTest {
         return statistics(client)
                 .get("numHostsTargeted", Document.class)
                 .get(command, Document.class)
-                .getLong(shards);
+                .getInteger(shards);
     }
 
     @Test

@@ -172,14 +172,14 @@ class ProfilerTest {
         assertThat(entries.get(2))
                 .containsEntry("nMatched", 25)
                 .containsEntry("nModified", 25)
-                .containsEntry("keysExamined", 25L)
-                .containsEntry("docsExamined", 25L)
+                .containsEntry("keysExamined", 25)
+                .containsEntry("docsExamined", 25)
                 .containsEntry("planSummary", "IXSCAN { a: 1 }");
         assertThat(entries.get(2).get("command", Document.class)).containsKeys("q", "u", "multi");
         assertThat(entries.get(3)).containsEntry("ndeleted", 2);
         assertThat(entries.get(4))
                 .containsEntry("nreturned", 15)
-                .containsEntry("keysExamined", 25L)
+                .containsEntry("keysExamined", 25)
                 .containsEntry("cursorExhausted", true)
                 .containsEntry("client", "127.0.0.1")
                 .containsKeys("millis", "ts", "responseLength", "protocol", "allUsers", "user")
@@ -188,14 +188,14 @@ class ProfilerTest {
         assertThat(entries.get(5))
                 .containsEntry("planSummary", "COLLSCAN")
                 .containsEntry("hasSortStage", true)
-                .containsEntry("docsExamined", 250L)
+                .containsEntry("docsExamined", 250)
                 .containsEntry("nreturned", 150);
         assertThat(entries.get(6))
-                .containsEntry("docsExamined", 0L)
+                .containsEntry("docsExamined", 0)
                 .containsEntry("nreturned", 100)
                 .containsEntry("ns", "d.things")
                 .containsEntry("cursorid", entries.get(5).getLong("cursorid"));
-        assertThat(entries.get(7)).containsEntry("planSummary", "IDHACK").containsEntry("docsExamined", 1L);
+        assertThat(entries.get(7)).containsEntry("planSummary", "IDHACK").containsEntry("docsExamined", 1);
         assertThat(entries.get(8))
                 .containsEntry("ok", 0.0)
                 .containsEntry("errName", "BadValue")
@@ -225,7 +225,7 @@ class ProfilerTest {
         assertThat(things.find(eq("b", 249)).first()).isNotNull();
         List<Document> chosen = entries();
         assertThat(chosen).hasSize(3);
-        assertThat(chosen.getLast()).containsEntry("docsExamined", 250L);
+        assertThat(chosen.getLast()).containsEntry("docsExamined", 250);
         Document status = profile("{profile: -1}");
         assertThat(status).containsEntry("was", 1).containsKey("note");
         assertThat(status.get("filter", Document.class)).containsEntry("op", "query");

@@ -32,7 +32,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
-import org.bson.BsonInt32;
+import org.bson.BsonInt64;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -121,7 +121,7 @@ class LoadBalancerPortTest {
             String insert = "insert: 'c', documents: [{_id: 1}]";
             succeeds(lost, "d", insert + ", startTransaction: true" + TRANSACTION);
             assertThat(succeeds(ordinary, "admin", "serverStatus: 1").getDocument("connections"))
-                    .containsEntry("loadBalanced", new BsonInt32(2));
+                    .containsEntry("loadBalanced", new BsonInt64(2));
             lost.close();
             succeeds(ordinary, "d", insert + ", maxTimeMS: 30000");
             assertThat(run(ordinary, "d", killed).toJson()).contains("CursorNotFound");

@@ -4,6 +4,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Sorts;
+import io.ostraka.bench.processes.KeptDirectory;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
@@ -30,7 +31,9 @@ public final class DrainBench {
     public static void run(int megabytes) throws IOException, InterruptedException {
         int documents = megabytes * 1_000_000 / FILLER;
         try (ServerLog _ = ServerLog.quiet(System.err);
-                EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(3));
+                KeptDirectory directory = KeptDirectory.create();
+                EmbeddedCluster cluster = EmbeddedCluster.start(
+                        ClusterSettings.DEFAULT.withShards(3).withFolder(directory.path()));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             Document unused = admin(client, "{balancerStop: 1}");
             unused = admin(client, "{enableSharding: 'bench', primaryShard: 'shard0'}");

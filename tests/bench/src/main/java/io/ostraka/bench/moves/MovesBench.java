@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Indexes;
 import io.ostraka.bench.floor.Written;
+import io.ostraka.bench.processes.KeptDirectory;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
@@ -58,7 +59,8 @@ public final class MovesBench {
                 .withChunkMegabytes(1_024)
                 .withOrphanDelay(Duration.ZERO);
         try (ServerLog _ = ServerLog.quiet(System.err);
-                EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                KeptDirectory directory = KeptDirectory.create();
+                EmbeddedCluster cluster = EmbeddedCluster.start(settings.withFolder(directory.path()));
                 MongoClient client = MongoClients.create(cluster.connectionString(0));
                 MongoClient other = MongoClients.create(cluster.connectionString(1));
                 MongoClient one = MongoClients.create(cluster.shardConnectionString(0));

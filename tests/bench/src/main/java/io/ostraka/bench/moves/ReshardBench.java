@@ -5,6 +5,7 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Indexes;
 import com.mongodb.client.model.InsertManyOptions;
+import io.ostraka.bench.processes.KeptDirectory;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import io.ostraka.server.log.ServerLog;
@@ -34,7 +35,8 @@ public final class ReshardBench {
         int documents = megabytes * 1_024;
         ClusterSettings settings = ClusterSettings.DEFAULT.withShards(SHARDS).withChunkMegabytes(1_024);
         try (ServerLog _ = ServerLog.quiet(System.err);
-                EmbeddedCluster cluster = EmbeddedCluster.start(settings);
+                KeptDirectory directory = KeptDirectory.create();
+                EmbeddedCluster cluster = EmbeddedCluster.start(settings.withFolder(directory.path()));
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             MongoCollection<Document> things = client.getDatabase("bench").getCollection("things");
             admin(client, new Document("balancerStop", 1));

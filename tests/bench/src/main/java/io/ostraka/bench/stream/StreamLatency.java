@@ -7,6 +7,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
+import io.ostraka.bench.processes.KeptDirectory;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.util.Arrays;
@@ -31,8 +32,11 @@ public final class StreamLatency {
         System.out.printf(
                 "%-40s %12s %12s %12s%n", "ms from acknowledgement to event", "median", "99 of 100", "of insert");
         for (int members : new int[] {1, 3}) {
-            try (EmbeddedCluster cluster =
-                    EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(3).withMembers(members))) {
+            try (KeptDirectory directory = KeptDirectory.create();
+                    EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
+                            .withShards(3)
+                            .withMembers(members)
+                            .withFolder(directory.path()))) {
                 measure("member of a set of " + members, cluster.shardConnectionString(0), inserts);
                 measure("router, three shards of " + members, cluster.connectionString(), inserts);
             }

@@ -3,6 +3,7 @@ package io.ostraka.node.command.collection;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.catalog.ListCollectionsRequest;
+import io.ostraka.command.request.catalog.ListedBuckets;
 import io.ostraka.command.spec.CatalogSpecs;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -20,10 +21,8 @@ import io.ostraka.node.view.VirtualSource;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
-import io.ostraka.query.timeseries.TimeSeries;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
 import org.bson.BsonString;
 
 /**
@@ -64,7 +63,11 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                     .map(memory::hold)
                     .toList();
             if (candidates(snapshot.catalog(), request).isEmpty()) {
-                shown = namedBuckets(snapshot.catalog(), request).map(List::of).orElse(shown);
+                shown = ListedBuckets.seriesOf(request.filter())
+                        .flatMap(series -> snapshot.catalog().find(request.database() + "." + series))
+                        .flatMap(series -> ListedBuckets.rowOf(shown(series, false)))
+                        .map(List::of)
+                        .orElse(shown);
             }
         }
         shown = operation.client().permit().visible(shown).stream()
@@ -85,24 +88,6 @@ public final class ListCollectionsCommand extends DeclaredCommand<ListCollection
                 ? catalog.find(request.database() + "." + name.getValue()).stream()
                         .toList()
                 : catalog.ofDatabase(request.database());
-    }
-
-    /** Buckets duplicate their time series, so they are listed only for a tool that asks whether their name exists. */
-    private static Optional<RawDocument> namedBuckets(Catalog catalog, ListCollectionsRequest request) {
-        if (!(request.filter().get("name") instanceof BsonString name)
-                || !name.getValue().startsWith(TimeSeries.BUCKETS_PREFIX)) {
-            return Optional.empty();
-        }
-        return catalog.find(request.database() + "." + name.getValue().substring(TimeSeries.BUCKETS_PREFIX.length()))
-                .filter(CollectionEntry::isTimeSeries)
-                .map(series -> new RawBuilder()
-                        .put("name", name)
-                        .put("type", "collection")
-                        .put("options", ListedOptions.of(series.options()))
-                        .openDocument("info")
-                        .put("readOnly", false)
-                        .close()
-                        .build());
     }
 
     private static RawDocument shown(ReadableCollection entry, boolean nameOnly) {

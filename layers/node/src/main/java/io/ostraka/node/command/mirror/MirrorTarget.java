@@ -1,4 +1,4 @@
-package io.ostraka.node.mirror;
+package io.ostraka.node.command.mirror;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;

@@ -1,4 +1,4 @@
-package io.ostraka.node.mirror;
+package io.ostraka.node.command.mirror;
 
 import io.ostraka.command.admin.Parameters;
 import io.ostraka.command.dispatch.CommandObserver;

@@ -1,4 +1,4 @@
-package io.ostraka.node.mirror;
+package io.ostraka.node.command.mirror;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
