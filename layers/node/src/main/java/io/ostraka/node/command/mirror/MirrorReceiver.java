@@ -40,7 +40,7 @@ public final class MirrorReceiver {
     /** Asks for more reads. */
     static final String COLD = "cold";
 
-    /** A process is warm after this many mirrored reads, or this much time in them. */
+    /** A process is warm after this many requests of clients or the primary, or this much time in mirrored reads. */
     private static final long WARM_READS = 50_000;
 
     private static final long WARM_NANOS = TimeUnit.SECONDS.toNanos(30);
@@ -52,7 +52,6 @@ public final class MirrorReceiver {
     private final CursorRegistry cursors;
     private final Dispatcher dispatcher;
     private final Clock clock;
-    private final AtomicLong reads = new AtomicLong();
     private final AtomicLong nanos = new AtomicLong();
 
     /** @param clients the operations that mirrored reads must not delay */
@@ -103,12 +102,12 @@ public final class MirrorReceiver {
                         .run(Message.of(message.requestId(), command), client, killed)
                         .said());
                 nanos.addAndGet(clock.nanos() - start);
-                reads.incrementAndGet();
                 counters.countProcessed();
             });
         }
         RawBuilder reply = new RawBuilder().put("ok", 1.0);
-        return Reply.of((reads.get() < WARM_READS && nanos.get() < WARM_NANOS ? reply.put(COLD, true) : reply).build());
+        return Reply.of(
+                (counters.served() < WARM_READS && nanos.get() < WARM_NANOS ? reply.put(COLD, true) : reply).build());
     }
 
     private boolean isLagging(BsonTimestamp primary) {

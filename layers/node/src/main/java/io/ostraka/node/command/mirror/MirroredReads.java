@@ -54,6 +54,10 @@ public final class MirroredReads implements CommandObserver.Timer {
                 .append("processedAsSecondary", new BsonInt64(processed.sum()));
     }
 
+    long served() {
+        return seen.sum() + processed.sum();
+    }
+
     void countProcessed() {
         processed.increment();
     }
