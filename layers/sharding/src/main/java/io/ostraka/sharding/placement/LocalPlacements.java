@@ -33,7 +33,7 @@ import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Owns the state of this shard's collections. No other class changes an ownership, records a departure or drops a leftover copy.
+ * Owns the state of this shard's collections. No other class changes an ownership or records a departure.
  * Each change takes the locks, derives the {@link LocalPlacement}, lets {@link PlacementTransitions} decide, and commits the
  * result in one proposal. Thread-safe.
  *
