@@ -26,6 +26,14 @@ final class CatalogReaders {
                     .containsExactlyInAnyOrderElementsOf(
                             Stream.concat(collections, views).toList());
         }
+        for (String shard : cluster.shards()) {
+            cluster.eventually(
+                    () -> assertThat(cluster.query(cluster.primary(shard), "admin", json("{serverStatus: 1}"))
+                                    .getDocument("health")
+                                    .getDocument("problems"))
+                            .as("the problems of %s", shard)
+                            .doesNotContainKeys("blockedWrites", "overload"));
+        }
         if (cluster.hasRouters()) {
             assertThat(cluster.read("admin", json("{checkMetadataConsistency: 1, checkIndexes: true}")))
                     .as("inconsistencies")
