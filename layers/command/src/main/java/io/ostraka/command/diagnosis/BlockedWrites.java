@@ -164,7 +164,8 @@ public final class BlockedWrites implements Health.Diagnosis {
     /** A router kills the session on all shards of the transaction. */
     private String killSession(LockHolder holder) {
         BsonDocument lsid = holder.transaction().orElseThrow().lsid().toBson();
-        String command = ShellText.killSession(lsid);
+        String command = ShellText.abortTransaction(
+                lsid, holder.transaction().orElseThrow().txnNumber());
         return holder.client().ofCluster() ? place.onDeployment(command) : place.onThisProcess(command);
     }
 

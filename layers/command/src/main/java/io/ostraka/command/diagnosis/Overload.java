@@ -19,6 +19,7 @@ import java.util.Comparator;
 import java.util.Deque;
 import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
@@ -32,7 +33,7 @@ import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Samples the queue for the cores, and reports the application that keeps it long, with its most frequent shape. Writes count only if
+ * Samples the queue for the cores, and reports the application that keeps it long, with its most frequent shapes. Writes count only if
  * they scan a collection, because a bulk load is meant to keep the cores busy. Thread-safe.
  */
 @NullMarked
@@ -43,15 +44,18 @@ public final class Overload implements Health.Diagnosis {
     private static final int LONG_SAMPLES = 5;
 
     private static final int RECENT_SAMPLES = 3;
+    private static final int MAX_SHAPES = 5;
     private static final int MAX_SHAPE_LENGTH = 400;
 
+    /** An application whose requests fill the queue, and its most frequent shapes. */
+    private record Sample(String application, List<Shape> shapes) {}
+
     /**
-     * An application whose requests fill the queue.
-     *
-     * @param waiting the requests of its most frequent shape
-     * @param others all other requests in the queue
+     * @param waiting the requests of this shape in the queue
+     * @param ofApplication those of all the application's shapes
      */
-    private record Sample(Workload workload, Requests requests, int waiting, int others, boolean abandons) {}
+    private record Shape(
+            Workload workload, Requests requests, int waiting, int ofApplication, int queue, boolean abandons) {}
 
     /** What the requests of one shape have in common. */
     private record Requests(
@@ -117,15 +121,24 @@ public final class Overload implements Health.Diagnosis {
         if (application.size() < longQueue) {
             return Optional.empty();
         }
-        List<Operation> shape = largestGroup(application, Workload::of);
-        Operation example = Collections.min(shape, Comparator.comparingLong(Operation::startedNanos));
-        Workload workload = Workload.of(example);
-        return Optional.of(new Sample(
-                workload,
-                Requests.of(example),
-                shape.size(),
-                queue.size() - shape.size(),
-                workload.isAbandoningRequests()));
+        Map<Workload, List<Operation>> byShape = application.stream()
+                .collect(Collectors.groupingBy(Workload::of, LinkedHashMap::new, Collectors.toList()));
+        int largest = byShape.values().stream().mapToInt(List::size).max().orElseThrow();
+        // A rare shape of the same application is a victim.
+        List<Shape> shapes = byShape.entrySet().stream()
+                .filter(shape -> 2 * shape.getValue().size() > largest)
+                .sorted(Comparator.comparingInt(shape -> -shape.getValue().size()))
+                .limit(MAX_SHAPES)
+                .map(shape -> new Shape(
+                        shape.getKey(),
+                        Requests.of(
+                                Collections.min(shape.getValue(), Comparator.comparingLong(Operation::startedNanos))),
+                        shape.getValue().size(),
+                        application.size(),
+                        queue.size(),
+                        shape.getKey().isAbandoningRequests()))
+                .toList();
+        return Optional.of(new Sample(shapes.getFirst().workload().application(), shapes));
     }
 
     private static <T> List<T> largestGroup(List<T> all, Function<T, Object> key) {
@@ -150,19 +163,25 @@ public final class Overload implements Health.Diagnosis {
                 || samples.stream().limit(RECENT_SAMPLES).allMatch(Optional::isEmpty)) {
             return List.of();
         }
-        List<Sample> top = largestGroup(congested, Sample::workload);
-        return List.of(
-                describe(top.getFirst(), top.stream().filter(Sample::abandons).count() > 1));
+        List<Sample> top = largestGroup(congested, Sample::application);
+        List<Workload> abandoning = top.stream()
+                .flatMap(sample -> sample.shapes().stream())
+                .filter(Shape::abandons)
+                .map(Shape::workload)
+                .toList();
+        return top.getFirst().shapes().stream()
+                .map(shape -> describe(shape, Collections.frequency(abandoning, shape.workload()) > 1))
+                .toList();
     }
 
-    private Health.Cause describe(Sample sample, boolean abandons) {
+    private Health.Cause describe(Shape sample, boolean abandons) {
         Requests requests = sample.requests();
         String application = ShellText.application(requests.client());
         String title = (abandons ? "A retry storm of " : "Queries of ") + application
                 + (abandons ? " overloads" : " overload") + " the cores";
         String facts = sample.waiting() + " of its " + requests.command() + " requests on "
-                + ShellText.quote(requests.namespace()) + " are waiting for a core, beside "
-                + sample.others() + " other requests. One came from "
+                + ShellText.quote(requests.namespace()) + " are waiting for a core. The application has "
+                + sample.ofApplication() + " of the " + sample.queue() + " requests in that queue. One came from "
                 + requests.client().originalAddress() + "."
                 + (requests.shape().isEmpty() ? "" : " Their shape is " + requests.shape() + ".")
                 + (requests.plan().isEmpty() ? "" : " Their plan is " + requests.plan() + ".")
@@ -184,7 +203,7 @@ public final class Overload implements Health.Diagnosis {
         return new Health.Cause(
                 title,
                 facts
-                        + " The command rejects this shape with QueryRejectedBySettings for every client with this application name and user, and interrupts their running queries of it. Other clients and shapes are not affected.",
+                        + " The command rejects this shape with QueryRejectedBySettings for every client with this application name and user, and interrupts their running queries of it. What an interrupted $merge has written stays. Other clients and shapes are not affected.",
                 place.onDeployment(setting(hash.get(), QuerySettings.REJECT_FROM, requests.client())) + "\n"
                         + kill(requests),
                 place.onDeployment(setting(hash.get(), QuerySettings.ACCEPT_FROM, requests.client())));
@@ -211,9 +230,8 @@ public final class Overload implements Health.Diagnosis {
                 "appName", client.appName().<BsonValue>map(BsonString::new).orElse(BsonNull.VALUE));
         client.user().effective().ifPresent(user -> filter.append("effectiveUsers", user.toBson()));
         boolean throughRouter = place.reachedByRouters().isPresent();
-        String command = "db.getSiblingDB(\"admin\").aggregate([{$currentOp: {allUsers: true"
-                + (throughRouter ? "" : ", localOps: true") + "}}, {$match: " + ShellText.json(filter)
-                + "}]).forEach(op => db.killOp(op.opid))";
+        String command = ShellText.currentOp(throughRouter ? "" : ", localOps: true", filter)
+                + ".forEach(op => db.killOp(op.opid))";
         return throughRouter ? place.onDeployment(command) : place.onThisProcess(command);
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.command.diagnosis;
 
+import io.ostraka.core.bson.Counts;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.placement.Namespace;
@@ -37,8 +38,17 @@ public final class ShellText {
         return "db.adminCommand(" + json(command) + ")";
     }
 
-    public static String killSession(BsonDocument lsid) {
-        return adminCommand(new BsonDocument("killSessions", new BsonArray(List.of(lsid))));
+    /** Returns a command that kills a session only while it is in this transaction, because drivers reuse their sessions. */
+    public static String abortTransaction(BsonDocument lsid, long txnNumber) {
+        BsonDocument filter = new BsonDocument("lsid.id", lsid.get("id"))
+                .append("transaction.parameters.txnNumber", Counts.of(txnNumber));
+        return currentOp("", filter) + ".forEach(_ => "
+                + adminCommand(new BsonDocument("killSessions", new BsonArray(List.of(lsid)))) + ")";
+    }
+
+    static String currentOp(String options, BsonDocument filter) {
+        return "db.getSiblingDB(\"admin\").aggregate([{$currentOp: {allUsers: true" + options + "}}, {$match: "
+                + json(filter) + "}])";
     }
 
     /** Returns a call of a collection's method. */

@@ -61,11 +61,18 @@ public final class IndexTrial {
 
     /** Returns the keys and documents that the query would examine. It is empty if the planner would not use the index, or if they exceed a limit. */
     public OptionalLong examinedUpTo(long limit) {
-        findArrays();
+        findArrays(ARRAY_SAMPLE);
         if (plan().isEmpty()) {
             return OptionalLong.empty();
         }
         double share = count(query.wanted() == 0 ? limit : Long.MAX_VALUE);
+        if (index.fields().size() > 1 && estimate(share, limit).isPresent()) {
+            findArrays(0);
+        }
+        return estimate(share, limit);
+    }
+
+    private OptionalLong estimate(double share, long limit) {
         Optional<PlanNode> plan = plan();
         if (plan.isEmpty()) {
             return OptionalLong.empty();
@@ -130,12 +137,15 @@ public final class IndexTrial {
         markArrays(document);
     }
 
-    /** The bounds may hold no document, but the index must hold all. */
-    private void findArrays() {
-        FindQuery first = FindQuery.of(Filter.And.EVERYTHING).limited(ARRAY_SAMPLE);
-        try (Execution execution = open(first)) {
+    /** Examines documents outside the bounds too, because the index must hold all. With a limit of 0, it goes on while it has time. */
+    private void findArrays(long limit) {
+        try (Execution execution = open(FindQuery.of(Filter.And.EVERYTHING).limited(limit))) {
             for (Row row = execution.next(); row != null; row = execution.next()) {
                 markArrays(row.document());
+            }
+        } catch (CommandException error) {
+            if (error.code() != ErrorCode.MAX_TIME_MS_EXPIRED) {
+                throw error;
             }
         }
     }

@@ -264,12 +264,12 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     private void recordWaste(Snapshot snapshot, ReadableCollection collection, NodeCounters counters) {
         long examined = counters.keysExamined() + counters.docsExamined();
         if (WastefulQueries.isWasteful(examined, counters.returned() + query.skip())
-                && context.interruption().isOfClient()
                 && !OWN_DATABASES.contains(collection.namespace().database())
                 && !collection.namespace().isSystem()
                 && !collection.isTimeSeries()
                 && context.indexes().of(collection.namespace().toString()).isEmpty()) {
             IndexableQuery.of(query)
+                    .filter(_ -> context.interruption().countAsClientQuery())
                     .ifPresent(indexable ->
                             snapshot.wasteful().record(collection, indexable, examined, counters.returned()));
         }

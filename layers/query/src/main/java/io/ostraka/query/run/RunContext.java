@@ -120,8 +120,8 @@ public record RunContext(
         /** A plan has begun to run; what it has done so far can be asked for at any time. */
         default void began(Work work) {}
 
-        /** Whether the query is an application's, as opposed to the server's own work or an analysis. */
-        default boolean isOfClient() {
+        /** Returns true once for each query of an application, however many plans it runs, and never for other work. */
+        default boolean countAsClientQuery() {
             return false;
         }
 

@@ -136,7 +136,9 @@ final class ClusterOperations {
         if (idle && !flag(section(operation, "transaction"), "prepared")) {
             described.append(
                     "killCommand",
-                    ShellText.killSession(section(operation, "lsid"))
+                    ShellText.abortTransaction(
+                                    section(operation, "lsid"),
+                                    number(section(section(operation, "transaction"), "parameters"), "txnNumber"))
                             + (operation.containsKey("clientMetadata")
                                             && section(operation, "clientMetadata")
                                                     .containsKey("mongos")

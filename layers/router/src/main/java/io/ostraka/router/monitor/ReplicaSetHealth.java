@@ -98,7 +98,7 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                 .map(member -> member.getString("host"))
                 .toList();
         String restart =
-                "// On the member's host, check its log and start mongod with its usual options. Then, on the member:\nrs.status()";
+                "// On the member's host, check its log, end mongod if it hangs, and start it with its usual options. Then, on the member:\nrs.status()";
         if (primary.isEmpty()) {
             problems.add(problem(
                     "noPrimary",

@@ -85,7 +85,9 @@ class IncidentTest {
         MongoCollection<Document> stock = fill("stock", 10);
         fill("other", 10);
         try (Incidents incidents = new Incidents(uri)) {
-            Stream.of("accounts", "orders", "stock").forEach(incidents::forgetTransaction);
+            List<ClientSession> sessions = Stream.of("accounts", "orders", "stock")
+                    .map(incidents::forgetTransaction)
+                    .toList();
             Future<?> write = incidents.start(() -> accounts.updateOne(ONE, INCREMENT));
             Future<?> index = incidents.start(() -> orders.createIndex(new Document("n", 1)));
             Future<?> retried = incidents.start(() -> {
@@ -130,6 +132,12 @@ class IncidentTest {
                 assertThat(blocked.get(20, TimeUnit.SECONDS)).isNotNull();
             }
             harmless.commitTransaction();
+            ClientSession reused = sessions.getFirst();
+            reused.abortTransaction();
+            reused.startTransaction();
+            incidents.database(0).getCollection("other").updateOne(reused, ONE, INCREMENT);
+            follow(problems.getFirst().getString("command"));
+            reused.commitTransaction();
             assertThat(accounts.find(ONE).first())
                     .doesNotContainKey("forgotten")
                     .containsEntry("n", 2);

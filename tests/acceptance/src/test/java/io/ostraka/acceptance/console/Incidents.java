@@ -42,6 +42,11 @@ final class Incidents implements AutoCloseable {
         return clients.getLast().getDatabase("d");
     }
 
+    /** Returns the database of a client, by the order of the connections. */
+    MongoDatabase database(int client) {
+        return clients.get(client).getDatabase("d");
+    }
+
     /** Leaves a transaction open that has written the document with the ID 1. */
     ClientSession forgetTransaction(String collection) {
         MongoCollection<Document> held = connect(APPLICATION).getCollection(collection);

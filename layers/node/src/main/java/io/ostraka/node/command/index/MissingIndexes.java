@@ -120,7 +120,8 @@ public final class MissingIndexes implements Health.Diagnosis {
         return new Health.Cause(
                 title,
                 facts
-                        + "The command builds it while reads and writes continue. It takes disk space, and slows every write to this collection a little.",
+                        + "The command builds it while reads and writes continue. It takes disk space, and slows every write to this collection a little."
+                        + (pattern.size() > 1 ? " A write that puts arrays into two of these fields then fails." : ""),
                 place.onDeployment(ShellText.createIndex(namespace, pattern, options)),
                 place.onDeployment(ShellText.call(namespace, "dropIndex", name)));
     }

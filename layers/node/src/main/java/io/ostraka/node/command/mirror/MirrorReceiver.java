@@ -44,7 +44,7 @@ public final class MirrorReceiver {
     private static final long WARM_READS = 50_000;
 
     private static final long WARM_NANOS = TimeUnit.SECONDS.toNanos(30);
-    private static final int MAX_LAG_SECONDS = 1;
+    private static final long MAX_LAG_NANOS = TimeUnit.SECONDS.toNanos(1);
 
     private final Snapshots snapshots;
     private final MirroredReads counters;
@@ -53,6 +53,8 @@ public final class MirrorReceiver {
     private final Dispatcher dispatcher;
     private final Clock clock;
     private final AtomicLong nanos = new AtomicLong();
+    private long awaitedTime;
+    private long awaitedSinceNanos;
 
     /** @param clients the operations that mirrored reads must not delay */
     public MirrorReceiver(
@@ -110,8 +112,13 @@ public final class MirrorReceiver {
                 (counters.served() < WARM_READS && nanos.get() < WARM_NANOS ? reply.put(COLD, true) : reply).build());
     }
 
-    private boolean isLagging(BsonTimestamp primary) {
-        return (primary.getValue() >>> Integer.SIZE) - (snapshots.time() >>> Integer.SIZE) > MAX_LAG_SECONDS;
+    /** Whether this member has not applied what the primary had applied a second ago. Times alone would mislead after an idle period. */
+    private synchronized boolean isLagging(BsonTimestamp primary) {
+        if (Long.compareUnsigned(snapshots.time(), awaitedTime) >= 0) {
+            awaitedTime = primary.getValue();
+            awaitedSinceNanos = clock.nanos();
+        }
+        return clock.nanos() - awaitedSinceNanos > MAX_LAG_NANOS;
     }
 
     private static boolean isQueued(Operation operation) {

@@ -9,6 +9,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.FormatVersion;
 import io.ostraka.replicaset.ReplicaSet;
@@ -24,12 +25,15 @@ import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Sends mirrored reads to one secondary, one at a time. Reads that do not fit into its queue are dropped. Thread-safe. */
+/** Sends mirrored reads to one secondary, one at a time. Reads that do not fit into its queue, or wait there for long, are dropped. Thread-safe. */
 @NullMarked
 final class MirrorTarget {
     private static final int MAX_QUEUED_BYTES = 64 << 10;
+    private static final long MAX_QUEUED_MILLIS = 1_000;
     private static final long TRANSFER_MILLIS = 1_000;
     private static final Duration RECHECK_INTERVAL = Duration.ofSeconds(5);
+
+    private record Queued(RawDocument read, Deadline useful) {}
 
     private final ReplicaSetConfig.Member secondary;
     private final ReplicaSet set;
@@ -38,7 +42,8 @@ final class MirrorTarget {
     private final Supplier<MirrorSettings> settings;
     private final LongAdder sent;
     private final Task task;
-    private final Deque<RawDocument> queue = new ArrayDeque<>();
+    private final Clock clock;
+    private final Deque<Queued> queue = new ArrayDeque<>();
     private int queuedBytes;
 
     /** Whether the process at the address is known to accept mirrored reads. Any failure could be a restart with an earlier release. */
@@ -61,6 +66,7 @@ final class MirrorTarget {
         this.settings = settings;
         this.sent = sent;
         task = tasks.task("mirror-reads").onPlatformThread().interruptible();
+        clock = task.operation().deadline().clock();
     }
 
     void start() {
@@ -81,15 +87,19 @@ final class MirrorTarget {
                 return;
             }
             queuedBytes += read.size();
-            queue.add(read);
+            queue.add(new Queued(read, Deadline.in(clock, MAX_QUEUED_MILLIS)));
         }
         task.wake();
     }
 
     private synchronized @Nullable RawDocument poll() {
-        RawDocument read = queue.poll();
-        queuedBytes -= read == null ? 0 : read.size();
-        return read;
+        for (Queued next = queue.poll(); next != null; next = queue.poll()) {
+            queuedBytes -= next.read().size();
+            if (!next.useful().hasPassed()) {
+                return next.read();
+            }
+        }
+        return null;
     }
 
     private Trigger step(Operation operation) {

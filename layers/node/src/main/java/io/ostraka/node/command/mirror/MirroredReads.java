@@ -104,7 +104,9 @@ public final class MirroredReads implements CommandObserver.Timer {
     }
 
     private static Optional<RawDocument> readOf(Operation operation, Fields fields) {
-        if (operation.isAnalysis() || fields.body().size() > MemoryAccount.EXEMPT_BYTES) {
+        if (operation.isAnalysis()
+                || operation.deadline().hasPassed()
+                || fields.body().size() > MemoryAccount.EXEMPT_BYTES) {
             return Optional.empty();
         }
         try {

@@ -21,6 +21,7 @@ public final class DocumentCursor implements OpenCursor {
     /** Forwards a stream's interrupt checks and statistics to the current operation. */
     public static final class Puller implements RunContext.Interruption {
         private volatile Operation operation;
+        private boolean counted;
         private final List<Work> running = new ArrayList<>();
 
         public Puller(Operation opener) {
@@ -28,8 +29,11 @@ public final class DocumentCursor implements OpenCursor {
         }
 
         @Override
-        public boolean isOfClient() {
-            return operation.client().connectionId() != 0
+        public synchronized boolean countAsClientQuery() {
+            boolean first = !counted;
+            counted = true;
+            return first
+                    && operation.client().connectionId() != 0
                     && !operation.command().startsWith("_")
                     && !operation.isAnalysis();
         }

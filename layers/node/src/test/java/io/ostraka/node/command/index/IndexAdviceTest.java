@@ -113,6 +113,25 @@ class IndexAdviceTest {
     }
 
     @Test
+    void aLateDocumentWithTwoArraysRulesOutACompoundIndex(@TempDir Path directory) {
+        try (TestMember fixture = new TestMember(directory)) {
+            var _ = fixture.insert(
+                    USERS,
+                    IntStream.range(0, DOCUMENTS)
+                            .mapToObj(i -> "{a: " + i + ", b: " + i + "}")
+                            .toArray(String[]::new));
+            var _ = fixture.insert(USERS, "{a: [-1], b: [-1]}");
+
+            assertThat(advice(
+                            fixture.member(),
+                            FindQuery.of(FilterParser.parse(TestMember.document("{a: 1, b: 1}"))),
+                            DOCUMENTS))
+                    .map(found -> found.index().name())
+                    .contains("a_1");
+        }
+    }
+
+    @Test
     void nineInTenSuggestionsCutTheWorkTenfold(@TempDir Path directory) {
         Random random = new Random(Seeds.fixed(1));
         int queries = Integer.getInteger("advice.queries", 60);
