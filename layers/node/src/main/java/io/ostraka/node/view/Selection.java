@@ -268,10 +268,11 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 && !collection.namespace().isSystem()
                 && !collection.isTimeSeries()
                 && context.indexes().of(collection.namespace().toString()).isEmpty()) {
-            IndexableQuery.of(query)
-                    .filter(_ -> context.interruption().countAsClientQuery())
-                    .ifPresent(indexable ->
-                            snapshot.wasteful().record(collection, indexable, examined, counters.returned()));
+            context.interruption()
+                    .clientOperation()
+                    .ifPresent(operation -> IndexableQuery.of(query)
+                            .ifPresent(indexable -> snapshot.wasteful()
+                                    .record(collection, indexable, operation, examined, counters.returned())));
         }
     }
 

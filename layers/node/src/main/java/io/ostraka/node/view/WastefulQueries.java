@@ -37,6 +37,7 @@ public final class WastefulQueries {
 
     private static final class Counts {
         Example latest;
+        long lastOperation;
         double queries;
         double examined;
         Duration idle = Duration.ZERO;
@@ -61,23 +62,25 @@ public final class WastefulQueries {
                 .toList();
     }
 
-    void record(ReadableCollection collection, IndexableQuery query, long examined, long returned) {
+    void record(ReadableCollection collection, IndexableQuery query, long operation, long examined, long returned) {
         Shape shape = new Shape(
                 collection.ident(),
                 indexesOf(collection),
                 query.keyPatterns().getFirst().toJson(),
                 query.collation());
-        add(new Example(shape, collection.namespace(), query, examined, returned));
+        add(new Example(shape, collection.namespace(), query, examined, returned), operation);
     }
 
-    private synchronized void add(Example example) {
+    private synchronized void add(Example example, long operation) {
         if (shapes.size() >= MAX_SHAPES && !shapes.containsKey(example.shape())) {
             shapes.values()
                     .remove(Collections.min(shapes.values(), Comparator.comparingDouble(counts -> counts.examined)));
         }
         Counts counts = shapes.computeIfAbsent(example.shape(), _ -> new Counts(example));
         counts.latest = example;
-        counts.queries++;
+        // A join repeats its query for each document, but is only one report.
+        counts.queries += counts.lastOperation == operation ? 0 : 1;
+        counts.lastOperation = operation;
         counts.examined += example.examined();
         counts.idle = Duration.ZERO;
     }

@@ -4,6 +4,7 @@ import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.collation.Collation;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.SplittableRandom;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
@@ -120,9 +121,9 @@ public record RunContext(
         /** A plan has begun to run; what it has done so far can be asked for at any time. */
         default void began(Work work) {}
 
-        /** Returns true once for each query of an application, however many plans it runs, and never for other work. */
-        default boolean countAsClientQuery() {
-            return false;
+        /** Identifies the application's operation, for all its plans and batches. Empty for other work. */
+        default OptionalLong clientOperation() {
+            return OptionalLong.empty();
         }
 
         /** The roles of the user whose operation this is. Background work has none. */

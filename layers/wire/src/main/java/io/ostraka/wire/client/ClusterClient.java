@@ -254,7 +254,8 @@ public final class ClusterClient implements AutoCloseable {
                             .examined()
                             .shapeHash()
                             .get()
-                            .ifPresent(hash -> envelope.put(ClusterProtocol.SHAPE_HASH, hash));
+                            .ifPresent(hash -> envelope.put(ClusterProtocol.SHAPE_HASH, hash)
+                                    .put(ClusterProtocol.OPERATION_ID, operation.id()));
                     queryTime.ifPresent(fixed -> fixed.putInto(envelope));
                     operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
                     operation

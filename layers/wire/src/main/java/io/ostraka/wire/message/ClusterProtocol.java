@@ -56,6 +56,9 @@ public final class ClusterProtocol {
     /** The envelope field with the {@code queryShapeHash} of the client's query. Earlier releases ignore it. */
     public static final String SHAPE_HASH = "shape";
 
+    /** The router's ID of the operation, beside {@link #SHAPE_HASH}. A join sends many queries for one operation. */
+    public static final String OPERATION_ID = "opid";
+
     /** The envelope field with the ID of a command that can write several documents. Earlier releases ignore it. */
     public static final String WRITE_ID = "writeId";
 

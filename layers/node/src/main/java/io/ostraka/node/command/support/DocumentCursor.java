@@ -2,6 +2,7 @@ package io.ostraka.node.command.support;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
@@ -9,9 +10,11 @@ import io.ostraka.core.operation.QueryTime;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
+import io.ostraka.wire.message.ClusterProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.bson.BsonArray;
 
 /**
@@ -21,21 +24,24 @@ public final class DocumentCursor implements OpenCursor {
     /** Forwards a stream's interrupt checks and statistics to the current operation. */
     public static final class Puller implements RunContext.Interruption {
         private volatile Operation operation;
-        private boolean counted;
+        private final long openerId;
         private final List<Work> running = new ArrayList<>();
 
         public Puller(Operation opener) {
             operation = opener;
+            openerId = opener.id();
         }
 
         @Override
-        public synchronized boolean countAsClientQuery() {
-            boolean first = !counted;
-            counted = true;
-            return first
-                    && operation.client().connectionId() != 0
-                    && !operation.command().startsWith("_")
-                    && !operation.isAnalysis();
+        public OptionalLong clientOperation() {
+            Operation current = operation;
+            if (current.client().connectionId() == 0 || current.command().startsWith("_") || current.isAnalysis()) {
+                return OptionalLong.empty();
+            }
+            RawCursor envelope =
+                    current.client().ofCluster() ? current.request().find("$ostraka") : null;
+            RawCursor onRouter = envelope == null ? null : envelope.document().find(ClusterProtocol.OPERATION_ID);
+            return OptionalLong.of(onRouter == null ? openerId : -onRouter.int64());
         }
 
         @Override
