@@ -26,10 +26,7 @@ export function operationsCard({ operations, more, missingMembers }, selects, ti
     .filter(selects)
     .sort((a, b) => a.internal - b.internal)
     .map((operation) => [
-      [
-        element("p", operation.micros === undefined ? "–" : micros(operation.micros)),
-        waitBadge(operation),
-      ],
+      [element("p", operation.micros === undefined ? "–" : micros(operation.micros)), waitBadge(operation)],
       [
         element("p", subject(operation)),
         element("code", operation.command),
