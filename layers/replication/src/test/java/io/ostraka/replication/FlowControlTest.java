@@ -2,10 +2,9 @@ package io.ostraka.replication;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import java.util.Arrays;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -15,29 +14,7 @@ import org.junit.jupiter.api.Test;
 class FlowControlTest {
     private static final int BATCH = 10;
 
-    private final Clock clock = new Clock() {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
-    };
+    private final ManualClock clock = new ManualClock();
     private final FlowControl flow = new FlowControl(clock);
     private final long[] applied = new long[2];
     private List<FlowControl.Report> reports = List.of();

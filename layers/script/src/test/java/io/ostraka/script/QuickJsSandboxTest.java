@@ -24,6 +24,7 @@ import io.ostraka.core.script.Script;
 import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.query.accumulator.ReduceAccumulator;
 import java.util.ArrayList;
 import java.util.List;
@@ -318,26 +319,11 @@ class QuickJsSandboxTest {
 
     @Test
     void aCallWithoutADeadlineEndsAfterAMinute() {
-        Clock racing = new Clock() {
-            private long nanos;
-
-            @Override
-            public long wallMillis() {
-                return 0;
-            }
-
+        Clock racing = new ManualClock() {
             @Override
             public long nanos() {
-                nanos += 100_000_000;
-                return nanos;
-            }
-
-            @Override
-            public void pause(long duration) {}
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long timeout) {
-                return future.isDone();
+                pause(100_000_000);
+                return super.nanos();
             }
         };
 

@@ -8,10 +8,10 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.search.AnalyzerName;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.function.Supplier;
 import org.bson.BsonDocument;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.Test;
 
 @NullMarked
 class SynonymsTest {
-    private final Clock clock = new SteppedClock();
+    private final Clock clock = new ManualClock();
     private Supplier<String> rule = () -> "{mappingType: 'equivalent', synonyms: ['seat', 'chair']}";
     private final Synonyms synonyms =
             new Synonyms((_, _) -> DocumentStream.of(List.of(RawDocument.of(BsonDocument.parse(rule.get())))), clock);
@@ -68,27 +68,4 @@ class SynonymsTest {
     }
 
     /** Advances only by pauses. */
-    private static final class SteppedClock implements Clock {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return TimeUnit.NANOSECONDS.toMillis(now);
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
-    }
 }

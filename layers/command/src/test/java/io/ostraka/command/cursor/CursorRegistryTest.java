@@ -11,14 +11,13 @@ import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.User;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
-import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -27,24 +26,10 @@ import org.junit.jupiter.api.Timeout;
 class CursorRegistryTest {
     private static final Client CLIENT = new Client(3, "127.0.0.1:5", Optional.empty(), User.NOBODY, false);
 
-    private final AtomicLong now = new AtomicLong();
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return now.get() / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now.get();
-        }
-
-        @Override
-        public void pause(long nanos) {}
-
+    private final ManualClock clock = new ManualClock() {
         @Override
         public boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
-            return Clock.SYSTEM.await(future, nanosAtMost); // who uses a cursor is waited for
+            return SYSTEM.await(future, nanosAtMost);
         }
     };
     private final CursorRegistry registry = new CursorRegistry(
@@ -97,9 +82,9 @@ class CursorRegistryTest {
     void idleCursorsAreClosedAndUsedOnesAreNot() {
         gate.complete(RawDocument.EMPTY);
         long idle = open();
-        now.addAndGet(Duration.ofMinutes(9).toNanos());
+        clock.advance(Duration.ofMinutes(9));
         long used = open();
-        now.addAndGet(Duration.ofMinutes(2).toNanos());
+        clock.advance(Duration.ofMinutes(2));
         registry.closeIdle();
         assertThat(closed).hasValue(1);
         assertCode(() -> registry.next(idle, "db.c", 1, operation()), ErrorCode.CURSOR_NOT_FOUND);
@@ -110,14 +95,14 @@ class CursorRegistryTest {
     void onlyTheTimeSpentOnBatchesCountsTowardsTheLimitOfAQuery() {
         gate.complete(RawDocument.EMPTY);
         long id = openLimited("{find: 'c'}");
-        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        clock.advance(Duration.ofMinutes(1));
         Deadline second = registry.nextDeadline(id).orElseThrow();
         assertThat(second.nanosLeft()).isEqualTo(100_000_000);
 
-        now.addAndGet(30_000_000);
+        clock.advance(Duration.ofMillis(30));
         assertThat(registry.next(id, "db.c", 1, Operation.ofProcess("getMore", "db", second)))
                 .isNotNull();
-        now.addAndGet(Duration.ofMinutes(1).toNanos());
+        clock.advance(Duration.ofMinutes(1));
         assertThat(registry.nextDeadline(id).orElseThrow().nanosLeft()).isEqualTo(70_000_000);
     }
 

@@ -5,39 +5,18 @@ import static org.assertj.core.api.Assertions.assertThat;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operations;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.junit.jupiter.api.Test;
 
 class SessionEndsTest {
-    private final AtomicLong now = new AtomicLong();
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return now.get() / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now.get();
-        }
-
-        @Override
-        public void pause(long nanos) {}
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone(); // nobody waits here
-        }
-    };
+    private final ManualClock clock = new ManualClock();
     private final List<RawDocument> ended = new ArrayList<>();
     private final Sessions sessions = new Sessions(3, clock, Duration.ofMinutes(2));
     private final SessionTerminator ends = new SessionTerminator(
@@ -51,7 +30,7 @@ class SessionEndsTest {
     }
 
     private void pass(Duration time) {
-        now.addAndGet(time.toNanos());
+        clock.advance(time);
     }
 
     @Test

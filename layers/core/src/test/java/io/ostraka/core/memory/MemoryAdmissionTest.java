@@ -9,11 +9,10 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.core.time.Timeouts;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 
@@ -25,29 +24,7 @@ class MemoryAdmissionTest {
     };
 
     private final MemoryPool pool = new MemoryPool(100 * MB);
-    private long now;
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            pause(nanosAtMost);
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
-    };
+    private final ManualClock clock = new ManualClock();
     private final MemoryAdmission.Waiter idle = (_, nanos) -> clock.pause(nanos);
 
     private MemoryAccount started(Ceiling ceiling, long megabytes) {
@@ -141,7 +118,7 @@ class MemoryAdmissionTest {
         MemoryAccount request = new MemoryAccount(pool, Ceiling.CLIENT);
         assertThatThrownBy(() -> request.admission().start(Ceiling.CLIENT, PARSED, 20 * MB, clock, (_, nanos) -> {
                     clock.pause(nanos);
-                    if (now == Timeouts.ADMISSION.nanos() / 2) {
+                    if (clock.nanos() == Timeouts.ADMISSION.nanos() / 2) {
                         blocker.close();
                     }
                 }))
@@ -161,7 +138,7 @@ class MemoryAdmissionTest {
         MemoryPool.Ticket unread = queued(Ceiling.CLIENT_MESSAGE, 10);
         assertThatThrownBy(() -> request.admission().start(Ceiling.CLIENT, PARSED, 0, clock, idle))
                 .matches(error -> ((CommandException) error).isOverload());
-        assertThat(now).isEqualTo(Timeouts.STALLED_ADMISSION.nanos());
+        assertThat(clock.nanos()).isEqualTo(Timeouts.STALLED_ADMISSION.nanos());
         assertThat(pool.reserved(Ceiling.CLIENT_MESSAGE)).isEqualTo(25 * MB);
         assertThat(unread.admitted).isNotDone();
         request.close();
@@ -177,6 +154,6 @@ class MemoryAdmissionTest {
                 .isFalse();
         var _ = started(Ceiling.LOGIN, 10);
         assertThatThrownBy(() -> started(Ceiling.LOGIN, 1)).isInstanceOf(CommandException.class);
-        assertThat(now).isZero();
+        assertThat(clock.nanos()).isZero();
     }
 }

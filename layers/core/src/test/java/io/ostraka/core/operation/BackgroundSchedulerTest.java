@@ -2,8 +2,7 @@ package io.ostraka.core.operation;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.time.Clock;
-import java.util.concurrent.CompletableFuture;
+import io.ostraka.core.time.ManualClock;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
 
@@ -12,32 +11,16 @@ class BackgroundSchedulerTest {
     private static final long MILLI = 1_000_000;
 
     /** Finishes one client request in each interval that passes. */
-    private final class ClientClock implements Clock {
-        private long now;
+    private final class ClientClock extends ManualClock {
         private long pausedLatency;
         private long interval = MILLI;
 
         void advance(long nanos, long latency) {
-            for (long end = now + nanos; now < end; now += MILLI) {
-                if (latency > 0 && now % interval == 0) {
+            for (long end = nanos() + nanos; nanos() < end; super.pause(MILLI)) {
+                if (latency > 0 && nanos() % interval == 0) {
                     scheduler.recordLatency(latency);
                 }
             }
-        }
-
-        @Override
-        public long wallMillis() {
-            return now / MILLI;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            throw new UnsupportedOperationException();
         }
 
         @Override

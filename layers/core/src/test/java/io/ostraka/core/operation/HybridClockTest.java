@@ -4,21 +4,28 @@ import static io.ostraka.core.operation.TimeEncoding.SIGNED;
 import static io.ostraka.core.operation.TimeEncoding.UNSIGNED;
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.core.time.Clock;
-import java.util.concurrent.CompletableFuture;
+import io.ostraka.core.time.ManualClock;
+import java.time.Duration;
 import org.bson.BsonTimestamp;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
-class HybridClockTest implements Clock {
+class HybridClockTest {
     private static final int SECOND = 1_900_000_000;
 
-    private long millis = SECOND * 1000L;
+    private final ManualClock time = new ManualClock();
     private TimeEncoding encoding = SIGNED;
-    private final HybridClock clock = new HybridClock(this, () -> encoding);
+    private final HybridClock clock = new HybridClock(time, () -> encoding);
+
+    @BeforeEach
+    void setTime() {
+        time.advance(Duration.ofSeconds(SECOND));
+    }
 
     @Test
     void everyMillisecondHasPositiveIncrements() {
-        for (int i = 0; i < 2_000; i++, millis++) {
+        for (int i = 0; i < 2_000; i++, time.advance(Duration.ofMillis(1))) {
+            long millis = time.wallMillis();
             BsonTimestamp reading = clock.reading();
             assertThat(reading.getInc()).isPositive();
             assertThat(SIGNED.last(millis).getInc()).isGreaterThan(reading.getInc());
@@ -30,45 +37,27 @@ class HybridClockTest implements Clock {
 
     @Test
     void format7KeepsTheEncodingOfEarlierReleases() {
-        assertThat(TimeEncoding.ofFormat(7).first(millis + 966))
+        assertThat(TimeEncoding.ofFormat(7).first(time.wallMillis() + 966))
                 .isEqualTo(new BsonTimestamp(SECOND, (int) 4_051_697_664L));
     }
 
     @Test
     void timeDoesNotGoBackWhenTheEncodingChanges() {
         encoding = UNSIGNED;
-        millis += 900;
+        time.advance(Duration.ofMillis(900));
         BsonTimestamp before = clock.reading();
         encoding = SIGNED;
-        millis += 50;
+        time.advance(Duration.ofMillis(50));
         assertThat(clock.reading()).isEqualTo(before);
-        millis += 50;
+        time.advance(Duration.ofMillis(50));
         assertThat(clock.reading()).isEqualTo(new BsonTimestamp(SECOND + 1, 1));
     }
 
     @Test
     void aClockThatIsAheadStartsTheNextSecondBeforeItsIncrementOverflows() {
-        clock.heard(SIGNED.last(millis + 600_999), true);
+        clock.heard(SIGNED.last(time.wallMillis() + 600_999), true);
         assertThat(clock.reading().getTime()).isEqualTo(SECOND + 600);
         clock.heard(new BsonTimestamp(SECOND + 600, Integer.MAX_VALUE - 1_000_000), true);
         assertThat(clock.reading()).isEqualTo(new BsonTimestamp(SECOND + 601, 1));
     }
-
-    @Override
-    public long wallMillis() {
-        return millis;
-    }
-
-    @Override
-    public long nanos() {
-        return 0;
-    }
-
-    @Override
-    public boolean await(CompletableFuture<?> future, long nanos) {
-        return future.isDone();
-    }
-
-    @Override
-    public void pause(long nanos) {}
 }

@@ -4,7 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.BlockingQueue;
@@ -22,18 +22,8 @@ import org.junit.jupiter.api.Timeout;
 @Timeout(30)
 class TaskTest {
     /** Ends each wait of less than an hour at once, and records its length in milliseconds. */
-    private static final class SkippingClock implements Clock {
+    private static final class SkippingClock extends ManualClock {
         final List<Long> skipped = new CopyOnWriteArrayList<>();
-
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return 0;
-        }
 
         @Override
         public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
@@ -43,9 +33,6 @@ class TaskTest {
             skipped.add(nanos / 1_000_000);
             return future.isDone();
         }
-
-        @Override
-        public void pause(long nanos) {}
     }
 
     private final SkippingClock clock = new SkippingClock();

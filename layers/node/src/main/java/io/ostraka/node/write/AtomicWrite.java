@@ -309,11 +309,6 @@ public final class AtomicWrite {
             find(namespace).ifPresent(entry -> changes.catalog(new CatalogChange.Drop(entry.ident())));
         }
 
-        /** Sets whether a collection's oplog entries store pre-images. */
-        public void setPreImages(Namespace namespace, boolean on) {
-            changes.catalog(new CatalogChange.SetPreImages(owned(namespace).ident(), on));
-        }
-
         /** Adds the oplog entry of a DDL operation, without changing any data. */
         public void command(Namespace namespace, BsonDocument command) {
             changes.command(namespace, Optional.empty(), command);

@@ -6,8 +6,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.RecordStore;
@@ -22,23 +22,22 @@ import java.time.Duration;
 import java.util.Arrays;
 import java.util.Random;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
-class BackupCheckpointsTest implements Clock {
+class BackupCheckpointsTest {
     private static final UUID LEASE = new UUID(1, 1);
 
     @TempDir
     Path directory;
 
+    private final ManualClock clock = new ManualClock();
     private StorageResources resources;
     private Engine engine;
     private Path root;
     private BackupCheckpoints checkpoints;
-    private long nanos;
 
     @BeforeEach
     void open() {
@@ -50,7 +49,7 @@ class BackupCheckpointsTest implements Clock {
         }
         engine.flush();
         root = directory.resolve("checkpoints");
-        checkpoints = new BackupCheckpoints(root, engine, () -> false, this, new Ids(this, new Random(1)));
+        checkpoints = new BackupCheckpoints(root, engine, () -> false, clock, new Ids(clock, new Random(1)));
     }
 
     @AfterEach
@@ -95,12 +94,12 @@ class BackupCheckpointsTest implements Clock {
     void onlyAnIdleCheckpointExpires() {
         BackupCheckpoints.Entry table = createAndFindTable();
         for (int round = 0; round < 3; round++) {
-            pause(Duration.ofMinutes(4).toNanos());
+            clock.advance(Duration.ofMinutes(4));
             checkpoints.expire();
             assertThat(read(table, 0).remaining()).isEqualTo(table.size());
         }
 
-        pause(Duration.ofMinutes(6).toNanos());
+        clock.advance(Duration.ofMinutes(6));
         checkpoints.expire();
 
         assertThat(root).isEmptyDirectory();
@@ -130,25 +129,5 @@ class BackupCheckpointsTest implements Clock {
                 .isInstanceOfSatisfying(
                         CommandException.class,
                         error -> assertThat(error.code()).isEqualTo(code));
-    }
-
-    @Override
-    public long wallMillis() {
-        return nanos / 1_000_000;
-    }
-
-    @Override
-    public long nanos() {
-        return nanos;
-    }
-
-    @Override
-    public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-        return future.isDone();
-    }
-
-    @Override
-    public void pause(long duration) {
-        nanos += duration;
     }
 }

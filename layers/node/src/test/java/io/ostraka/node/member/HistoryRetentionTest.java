@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.OffsetClock;
 import io.ostraka.node.apply.PastState;
 import io.ostraka.node.disk.HistoryBudget;
 import io.ostraka.node.view.Snapshot;
@@ -12,7 +13,6 @@ import java.time.Duration;
 import java.util.Base64;
 import java.util.List;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -21,16 +21,17 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
-class HistoryRetentionTest implements Clock {
+class HistoryRetentionTest {
     private static final long MB = 1 << 20;
     private static final long GB = 1 << 30;
 
     private final Random random = new Random(1);
     private final AtomicLong aheadMillis = new AtomicLong();
+    private final Clock clock = new OffsetClock(aheadMillis::get);
 
     @Test
     void theDefaultIsAnHourInShortBuckets(@TempDir Path directory) {
-        try (TestMember test = new TestMember(directory, this)) {
+        try (TestMember test = new TestMember(directory, clock)) {
             long first = write(test);
             for (int minute = 0; minute < 59; minute++) {
                 advance(test, 1);
@@ -46,7 +47,7 @@ class HistoryRetentionTest implements Clock {
 
     @Test
     void theOldestDropsGiveWayButNotWithinFiveMinutes(@TempDir Path directory) {
-        try (TestMember test = new TestMember(directory, this)) {
+        try (TestMember test = new TestMember(directory, clock)) {
             test.member().history().setDiskBytes(15 * MB);
             long first = dropOneMegabyte(test);
             advance(test, 10);
@@ -68,7 +69,7 @@ class HistoryRetentionTest implements Clock {
 
     @Test
     void undoRecordsCountTowardTheShareOfTheDisk(@TempDir Path directory) {
-        try (TestMember test = new TestMember(directory, this)) {
+        try (TestMember test = new TestMember(directory, clock)) {
             test.member().history().setDiskBytes(5 * MB);
             Namespace namespace = new Namespace("test", "large");
             var _ = test.insert(namespace, oneMegabyte());
@@ -87,7 +88,7 @@ class HistoryRetentionTest implements Clock {
 
     @Test
     void aConfiguredWindowSurvivesARestartAndIgnoresTheShareOfTheDisk(@TempDir Path directory) {
-        try (TestMember test = new TestMember(directory, this)) {
+        try (TestMember test = new TestMember(directory, clock)) {
             var _ = test.member()
                     .rules()
                     .change(
@@ -143,25 +144,5 @@ class HistoryRetentionTest implements Clock {
         try (Snapshot snapshot = test.member().snapshot()) {
             return Long.compareUnsigned(snapshot.historyStart(), time) <= 0;
         }
-    }
-
-    @Override
-    public long wallMillis() {
-        return SYSTEM.wallMillis() + aheadMillis.get();
-    }
-
-    @Override
-    public long nanos() {
-        return SYSTEM.nanos();
-    }
-
-    @Override
-    public boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
-        return SYSTEM.await(future, nanosAtMost);
-    }
-
-    @Override
-    public void pause(long nanos) {
-        SYSTEM.pause(nanos);
     }
 }

@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.core.time.ManualClock;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 

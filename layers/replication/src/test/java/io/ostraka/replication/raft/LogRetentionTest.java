@@ -3,6 +3,7 @@ package io.ostraka.replication.raft;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;

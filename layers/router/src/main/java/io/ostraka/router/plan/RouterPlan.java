@@ -54,7 +54,8 @@ public sealed interface RouterPlan {
 
     /**
      * A write of one document whose shard is unknown. The router finds a match on the selected shards, and sends the write
-     * to its shard. If nothing matches, an upsert inserts on the owner of its new document, which need not be selected.
+     * to its shard. If nothing matches, an upsert inserts on the owner of its new document, which need not be selected. A
+     * retryable upsert goes to a selected shard, which hands the document to its owner.
      */
     record LocateThenWrite(ShardSelection selection) implements RouterPlan {}
 

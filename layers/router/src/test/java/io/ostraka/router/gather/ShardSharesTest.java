@@ -13,12 +13,11 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.User;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.core.time.Timeouts;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -29,30 +28,7 @@ class ShardSharesTest {
     private static final ShardShares.Lane HEALTHY = new ShardShares.Lane(new ShardId("healthy"), true, true);
 
     /** Advances only while an operation waits. */
-    private final Clock clock = new Clock() {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanos) {
-            pause(future.isDone() ? 0 : nanos);
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
-    };
+    private final ManualClock clock = new ManualClock();
 
     private final ShardShares shares = new ShardShares(3, 100, clock);
 

@@ -12,8 +12,8 @@ import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.remote.Threads;
 import io.ostraka.router.transaction.TransactionRunner.Aborted;
@@ -33,29 +33,13 @@ class TransactionRunnerTest {
     private final CommandException overload =
             ErrorCode.TEMPORARILY_UNAVAILABLE.because("busy").asOverload().labelled(RetryLabels.TRANSIENT);
 
-    private long now;
     private Runnable duringWait = () -> {};
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
+    private final ManualClock clock = new ManualClock() {
         @Override
         public boolean await(CompletableFuture<?> future, long nanosAtMost) {
             duringWait.run();
             pause(nanosAtMost);
             return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
         }
     };
     private final RoutedTransactions transactions =
@@ -95,7 +79,7 @@ class TransactionRunnerTest {
     void aLastingOverloadIsReturnedAtTheTimeLimitWithoutTheTransactionLabel() {
         Aborted<Integer> aborted = (Aborted<Integer>) runner(0).run(failing(Integer.MAX_VALUE, overload));
         assertThat(aborted.cause().labels()).containsExactly("SystemOverloadedError");
-        assertThat(now / 1_000_000_000).isEqualTo(Timeouts.WRITE_RETRIES.seconds());
+        assertThat(clock.nanos() / 1_000_000_000).isEqualTo(Timeouts.WRITE_RETRIES.seconds());
         assertThat(attempts).hasSizeLessThan(250);
     }
 

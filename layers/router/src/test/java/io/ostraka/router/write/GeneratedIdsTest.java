@@ -13,6 +13,8 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.ManualClock;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
@@ -22,7 +24,6 @@ import java.util.OptionalLong;
 import java.util.Random;
 import java.util.TreeMap;
 import java.util.UUID;
-import java.util.concurrent.CompletableFuture;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
 import org.bson.types.ObjectId;
@@ -31,19 +32,10 @@ import org.junit.jupiter.api.Test;
 class GeneratedIdsTest {
     private static final int DOCUMENTS = 1_000;
 
-    private record FixedClock(long wallMillis) implements Clock {
-        @Override
-        public long nanos() {
-            return 0;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {}
+    private static Clock clockAt(long second) {
+        ManualClock clock = new ManualClock();
+        clock.advance(Duration.ofSeconds(second));
+        return clock;
     }
 
     @Test
@@ -93,7 +85,7 @@ class GeneratedIdsTest {
                 Optional.empty());
         return new GeneratedIds(
                 Collections.nCopies(DOCUMENTS, raw("{other: 1, a: {b: 1}}")),
-                new Ids(new FixedClock(second * 1_000L), new Random(second)),
+                new Ids(clockAt(second), new Random(second)),
                 options);
     }
 

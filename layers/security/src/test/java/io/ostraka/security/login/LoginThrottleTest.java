@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.security.user.QualifiedName;
 import java.util.ArrayList;
 import java.util.List;
@@ -17,23 +17,10 @@ class LoginThrottleTest {
     private final List<Long> waitMillis = new ArrayList<>();
 
     /** Never advances, so all attempts arrive together. */
-    private final Clock clock = new Clock() {
+    private final ManualClock clock = new ManualClock() {
         @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return 0;
-        }
-
-        @Override
-        public void pause(long nanos) {}
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanos) {
-            waitMillis.add(nanos / 1_000_000);
+        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
+            waitMillis.add(nanosAtMost / 1_000_000);
             return false;
         }
     };

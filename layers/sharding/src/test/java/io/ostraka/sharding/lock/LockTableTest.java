@@ -9,7 +9,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -26,31 +26,15 @@ class LockTableTest {
     private static final ShardId A = new ShardId("a");
     private static final ShardId B = new ShardId("b");
 
-    private long now;
     private Runnable whileWaiting = () -> {};
 
     /** Time passes only in waits. */
-    private final Clock clock = new Clock() {
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
+    private final ManualClock clock = new ManualClock() {
         @Override
         public boolean await(CompletableFuture<?> future, long nanosAtMost) {
             whileWaiting.run();
-            now += nanosAtMost;
+            pause(nanosAtMost);
             return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
         }
     };
 
@@ -168,7 +152,7 @@ class LockTableTest {
         assertThat(isFree("otherCollMod")).isFalse();
         first.close();
         check.awaitGrant(operation);
-        assertThat(now).isZero();
+        assertThat(clock.nanos()).isZero();
     }
 
     @Test
@@ -207,7 +191,7 @@ class LockTableTest {
         resharding.onAbort(resharding::close);
         assertFails(() -> acquire("build"), ErrorCode.RESHARD_COLLECTION_IN_PROGRESS, "createIndexes");
         acquire("drop").close();
-        assertThat(now).isZero();
+        assertThat(clock.nanos()).isZero();
     }
 
     @Test
@@ -216,6 +200,6 @@ class LockTableTest {
         assertFails(() -> acquire("drop"), ErrorCode.LOCK_TIMEOUT, "damaged file");
         assertFails(() -> table.checkNoneStopped("d"), ErrorCode.LOCK_TIMEOUT, "damaged file");
         table.checkNoneStopped("dd");
-        assertThat(now).isZero();
+        assertThat(clock.nanos()).isZero();
     }
 }

@@ -3,7 +3,7 @@ package io.ostraka.sharding.mover;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
-import java.util.concurrent.CompletableFuture;
+import io.ostraka.core.time.ManualClock;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -22,29 +22,5 @@ class CopyEstimateTest {
                         .getInt64("remainingOperationTimeEstimatedSecs")
                         .getValue())
                 .isEqualTo(expectedSeconds);
-    }
-
-    private static final class ManualClock implements Clock {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
     }
 }

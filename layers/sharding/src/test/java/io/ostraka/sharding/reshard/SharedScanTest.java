@@ -4,13 +4,12 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.storage.Keys;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.Random;
-import java.util.concurrent.CompletableFuture;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -125,29 +124,5 @@ class SharedScanTest {
     @ValueSource(ints = {1, 2, 3, 4, 5})
     void deliversEachDocumentOnceDespiteLostRepliesAndFailovers(int seed) {
         finish(new Random(seed), true);
-    }
-
-    private static final class ManualClock implements Clock {
-        private long now;
-
-        @Override
-        public long wallMillis() {
-            return now / 1_000_000;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
-
-        @Override
-        public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-            return future.isDone();
-        }
-
-        @Override
-        public void pause(long nanos) {
-            now += nanos;
-        }
     }
 }

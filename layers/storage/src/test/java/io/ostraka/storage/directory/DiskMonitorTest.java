@@ -3,11 +3,10 @@ package io.ostraka.storage.directory;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.concurrent.CompletableFuture;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -17,7 +16,7 @@ import org.junit.jupiter.params.provider.CsvSource;
 class DiskMonitorTest {
     private static final long MB = 1 << 20;
 
-    private long nanos;
+    private final ManualClock clock = new ManualClock();
     private DiskMonitor.Usage usage = new DiskMonitor.Usage(1_000 * MB, 0, 0);
     private Ballast ballast;
     private DiskMonitor monitor;
@@ -25,25 +24,7 @@ class DiskMonitorTest {
     @BeforeEach
     void open(@TempDir Path directory) {
         ballast = new Ballast(directory, 2 * MB);
-        monitor = new DiskMonitor(() -> usage, 256 * MB, ballast, new Clock() {
-            @Override
-            public long wallMillis() {
-                return 0;
-            }
-
-            @Override
-            public long nanos() {
-                return nanos;
-            }
-
-            @Override
-            public void pause(long duration) {}
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long nanosAtMost) {
-                return future.isDone();
-            }
-        });
+        monitor = new DiskMonitor(() -> usage, 256 * MB, ballast, clock);
     }
 
     @ParameterizedTest
@@ -121,7 +102,7 @@ class DiskMonitorTest {
 
     private void measure(DiskMonitor.Usage next) {
         usage = next;
-        nanos += 1_000_000_000;
+        clock.pause(1_000_000_000);
         assertThat(monitor.status().freeBytes()).isEqualTo(next.freeBytes());
     }
 }

@@ -5,7 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.MongoClient;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ClusterByHand;
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.node.member.Member;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.search.LuceneSearch;
@@ -27,19 +27,8 @@ class SearchAbortTest {
     private static final Duration TIMEOUT = Duration.ofMinutes(1);
 
     /** Keeps the wait for an index from timing out, so that only an abort can end it. */
-    private static final class StoppedClock implements Clock {
+    private static final class StoppedClock extends ManualClock {
         final CompletableFuture<Boolean> copyWaits = new CompletableFuture<>();
-        volatile long now;
-
-        @Override
-        public long wallMillis() {
-            return 0;
-        }
-
-        @Override
-        public long nanos() {
-            return now;
-        }
 
         @Override
         public boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
@@ -86,7 +75,7 @@ class SearchAbortTest {
                         .succeedsWithin(TIMEOUT);
                 assertThat(refusal).succeedsWithin(TIMEOUT);
             } finally {
-                clock.now = Duration.ofDays(1).toNanos();
+                clock.advance(Duration.ofDays(1));
             }
             corpus.writeAndCheck();
         }

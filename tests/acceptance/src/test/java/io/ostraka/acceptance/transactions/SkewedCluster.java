@@ -6,6 +6,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.OffsetClock;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
@@ -21,7 +22,6 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.Document;
 
@@ -71,28 +71,8 @@ final class SkewedCluster implements AutoCloseable {
     }
 
     private ProcessSettings settings(String name) {
-        Clock clock = new Clock() {
-            @Override
-            public long wallMillis() {
-                return SYSTEM.wallMillis()
-                        + skews.getOrDefault(name, Duration.ZERO).toMillis();
-            }
-
-            @Override
-            public long nanos() {
-                return SYSTEM.nanos();
-            }
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-                return SYSTEM.await(future, nanos);
-            }
-
-            @Override
-            public void pause(long nanos) {
-                SYSTEM.pause(nanos);
-            }
-        };
+        Clock clock =
+                new OffsetClock(() -> skews.getOrDefault(name, Duration.ZERO).toMillis());
         return InProcess.settings(0, Optional.empty(), StartParameters.of(List.of("enableTestCommands=1")), clock);
     }
 

@@ -11,6 +11,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.ManualClock;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.SecurityOptions;
 import io.ostraka.server.options.ServerSettings;
@@ -33,7 +34,6 @@ import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonBinary;
 import org.bson.BsonTimestamp;
 import org.junit.jupiter.api.Test;
@@ -126,28 +126,13 @@ class MemberAuthenticationTest {
 
     @Test
     void stalledConnectionsAreClosedButMonitorsStay() throws Exception {
-        AtomicLong now = new AtomicLong(1);
-        Clock clock = new Clock() {
+        Clock clock = new ManualClock() {
             @Override
-            public long wallMillis() {
-                return 0;
-            }
-
-            @Override
-            public long nanos() {
-                return now.get();
-            }
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-                return SYSTEM.await(future, nanos / 100);
-            }
-
-            @Override
-            public void pause(long nanos) {
-                now.addAndGet(nanos);
+            public boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
+                return SYSTEM.await(future, nanosAtMost / 100);
             }
         };
+        clock.pause(1);
         try (var server = new TransportServer("--auth", clock);
                 Link silent = server.connect("");
                 Link partial = server.connect("");
@@ -159,7 +144,7 @@ class MemberAuthenticationTest {
                 clock.pause(TimeUnit.SECONDS.toNanos(1));
                 return server.connections() == 1;
             });
-            assertThat(now.get()).isLessThan(ServerLimits.DEFAULT.receives().toNanos());
+            assertThat(clock.nanos()).isLessThan(ServerLimits.DEFAULT.receives().toNanos());
             assertThat(silent.receive()).isNull();
             assertThat(exchange(monitor, frame("hello", 0))).containsKey("ok");
         }

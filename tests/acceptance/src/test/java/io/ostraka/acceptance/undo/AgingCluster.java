@@ -5,6 +5,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.ClusterByHand;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.OffsetClock;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
@@ -22,7 +23,6 @@ import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -109,27 +109,7 @@ final class AgingCluster implements AutoCloseable {
     }
 
     private ProcessSettings settings() {
-        Clock clock = new Clock() {
-            @Override
-            public long wallMillis() {
-                return SYSTEM.wallMillis() - behindMillis.get();
-            }
-
-            @Override
-            public long nanos() {
-                return SYSTEM.nanos();
-            }
-
-            @Override
-            public boolean await(CompletableFuture<?> future, long nanos) throws InterruptedException {
-                return SYSTEM.await(future, nanos);
-            }
-
-            @Override
-            public void pause(long nanos) {
-                SYSTEM.pause(nanos);
-            }
-        };
+        Clock clock = new OffsetClock(() -> -behindMillis.get());
         return InProcess.settings(0, Optional.empty(), StartParameters.DEFAULT, clock);
     }
 

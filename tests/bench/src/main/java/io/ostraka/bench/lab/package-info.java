@@ -1,2 +1,0 @@
-/** Benchmarks of the shard key lab and of query sampling. */
-package io.ostraka.bench.lab;

@@ -1,2 +1,0 @@
-/** A cluster across emulated slow, distant and lossy links. */
-package io.ostraka.bench.network;

@@ -1,2 +1,0 @@
-/** Benchmarks that run each server in its own process. */
-package io.ostraka.bench.processes;
