@@ -75,7 +75,6 @@
     <jqwik.version>1.9.3</jqwik.version>
     <archunit.version>1.5.0</archunit.version>
     <hdrhistogram.version>2.2.2</hdrhistogram.version>
-    <jmh.version>1.37</jmh.version>
     <errorprone.version>2.52.0</errorprone.version>
     <!-- The Error Prone checks for all code. build-support/lint/check.sh applies them, in far less time than one run for each module. -->
     <errorprone.baseline>-Xplugin:ErrorProne -XepDisableAllChecks -XepAllErrorsAsWarnings -Xep:ArrayEquals -Xep:ArrayHashCode -Xep:ArrayToString -Xep:BoxedPrimitiveEquality -Xep:CheckReturnValue -Xep:ClassCanBeStatic -Xep:CompareToZero -Xep:DeadException -Xep:DefaultCharset -Xep:EmptyCatch -Xep:EqualsHashCode -Xep:EqualsIncompatibleType -Xep:FallThrough -Xep:FormatString -Xep:FormatStringAnnotation -Xep:FutureReturnValueIgnored -Xep:InfiniteRecursion -Xep:IntLongMath -Xep:InterruptedExceptionSwallowed:OFF -Xep:LoopOverCharArray -Xep:MissingCasesInEnumSwitch -Xep:MissingOverride -Xep:MixedMutabilityReturnType -Xep:NarrowingCompoundAssignment -Xep:NonAtomicVolatileUpdate -Xep:NullOptional -Xep:OptionalEquality -Xep:ReferenceEquality -Xep:ReturnValueIgnored -Xep:SelfAssignment -Xep:SelfComparison -Xep:SelfEquals -Xep:StreamResourceLeak -Xep:StringSplitter:OFF -Xep:SynchronizeOnNonFinalField -Xep:ThreadLocalUsage -Xep:ThreadPriorityCheck -Xep:UnnecessaryParentheses -Xep:UnusedMethod -Xep:UnusedNestedClass -Xep:UnusedVariable -Xep:WaitNotInLoop</errorprone.baseline>

@@ -1,199 +1,193 @@
-package io.ostraka.bench.processes;
+package io.ostraka.bench.cluster;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
-import java.util.Comparator;
 import java.util.List;
-import java.util.Optional;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
-/** A config server, shards and a router of Ostraka or MongoDB, each in its own process on loopback. */
+/** A replica set or a sharded cluster of {@link Server}s, which start one after another. Not thread-safe while it starts. */
 @NullMarked
 public final class ProcessCluster implements AutoCloseable {
     /** With {@code ostraka.firstPort}, processes get consecutive ports instead of arbitrary free ones. */
     private static final AtomicInteger NEXT_PORT = new AtomicInteger(Integer.getInteger("ostraka.firstPort", 0));
 
-    private final Optional<Path> installation;
-    private final Path directory = Files.createTempDirectory("ostraka-bench");
-    private final List<Process> processes = new CopyOnWriteArrayList<>();
-    private final List<ProcessBuilder> builders = new ArrayList<>();
+    private final Installation installation;
+    private final Path directory = Files.createTempDirectory(
+            Files.createDirectories(Path.of("target", "bench").toAbsolutePath()), "cluster");
+    private final List<Server> servers = new ArrayList<>();
     private final List<MongoClient> clients = new ArrayList<>();
-    private final List<MongoClient> shardMembers = new ArrayList<>();
+    private List<String> memberOptions = List.of("--oplogSize", "990");
+    private List<String> securityOptions = List.of();
+    private String password = "";
 
-    /** Uses a directory with {@code mongod} and {@code mongos}, an {@code ostraka} launcher, or else this build. */
-    public ProcessCluster(Optional<Path> installation) throws IOException {
+    public ProcessCluster(Installation installation) throws IOException {
         this.installation = installation;
-        // The driver logs every command by default, which would dominate the measurements.
-        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
     }
 
-    /** Starts the processes and returns a client of the router. */
+    /** Makes later members size their oplog themselves. Otherwise it has MongoDB's least default size. */
+    public void useDefaultOplog() {
+        memberOptions = List.of();
+    }
+
+    /** Gives later processes these options, and a user {@code root} with this password. */
+    public void secure(List<String> options, String rootPassword) {
+        securityOptions = options;
+        password = rootPassword;
+    }
+
+    /** Starts a sharded cluster with the balancer stopped, and returns a client of its router. */
     public MongoClient start(int shards, int members, String... shardOptions) throws IOException {
         return start(Collections.nCopies(shards, members), shardOptions);
     }
 
     /** Starts a cluster whose shards have these numbers of members. */
     public MongoClient start(List<Integer> members, String... shardOptions) throws IOException {
-        String config = startReplicaSet("cfg", 1, List.of("--configsvr"));
-        shardMembers.clear();
-        MongoClient router = connect(spawn("mongos", List.of("--configdb", config)) + "/?");
+        Server router = startRouter();
         for (int i = 0; i < members.size(); i++) {
-            admin(
-                    router,
-                    "{addShard: '"
-                            + startReplicaSet(
-                                    "shard" + i,
-                                    members.get(i),
-                                    Stream.concat(Stream.of("--shardsvr"), Stream.of(shardOptions))
-                                            .toList())
-                            + "'}");
+            router.admin("{addShard: '" + startShard(i, members.get(i), List.of(shardOptions)) + "'}");
         }
-        admin(router, "{balancerStop: 1}");
+        return router.client();
+    }
+
+    /** Starts a config server and a router, and stops the balancer. */
+    public Server startRouter() throws IOException {
+        Server router =
+                spawn("router", List.of("--configdb", "cfg/" + startReplicaSet("cfg", 1, List.of("--configsvr"))));
+        if (!password.isEmpty()) {
+            router.logIn(credentials());
+        }
+        router.admin("{balancerStop: 1}");
         return router;
     }
 
-    public List<MongoClient> shardMembers() {
-        return shardMembers;
+    /** Starts a shard's replica set, and returns the argument for {@code addShard}. */
+    public String startShard(int number, int members, List<String> options) throws IOException {
+        String name = "shard" + number;
+        return name + "/"
+                + startReplicaSet(
+                        name,
+                        members,
+                        Stream.concat(Stream.of("--shardsvr"), options.stream()).toList());
     }
 
-    /** Starts an unsharded replica set and returns its client. */
+    /** Starts an unsharded replica set, and returns its client. */
     public MongoClient startUnsharded(int members, String... options) throws IOException {
-        var _ = startReplicaSet("rs", members, List.of(options));
-        return clients.getLast();
+        String hosts = startReplicaSet("rs", members, List.of(options));
+        return connect(servers.getLast().uri(credentials(), hosts, "replicaSet=rs"));
     }
 
-    /** Returns the sum of the processes' peak resident memory. Linux only. */
-    public long peakResidentMegabytes() throws IOException {
-        long kilobytes = 0;
-        for (Process process : processes) {
-            kilobytes += Files.readAllLines(Path.of("/proc", Long.toString(process.pid()), "status")).stream()
-                    .filter(line -> line.startsWith("VmHWM:"))
-                    .mapToLong(line -> Long.parseLong(line.replaceAll("\\D", "")))
-                    .sum();
+    /** Returns the members' addresses, separated by commas. */
+    private String startReplicaSet(String name, int size, List<String> options) throws IOException {
+        List<Server> members = new ArrayList<>();
+        for (int i = 0; i < size; i++) {
+            members.add(spawn(
+                    name + "-" + i,
+                    Stream.of(List.of("--replSet", name), memberOptions, options)
+                            .flatMap(List::stream)
+                            .toList()));
         }
-        return kilobytes >> 10;
+        Server primary = Server.initiate(members);
+        if (!password.isEmpty()) {
+            primary.admin("{createUser: 'root', pwd: '" + password + "', roles: ['root']}");
+            members.forEach(member -> member.logIn(credentials()));
+        }
+        return members.stream().map(member -> member.host).collect(Collectors.joining(","));
     }
 
-    public long cpuNanos() {
-        return processes.stream()
-                .mapToLong(process ->
-                        process.info().totalCpuDuration().orElse(Duration.ZERO).toNanos())
-                .sum();
+    private Server spawn(String name, List<String> options) throws IOException {
+        int port;
+        try (ServerSocket free = new ServerSocket(
+                NEXT_PORT.getAndUpdate(next -> next == 0 ? 0 : next + 1), 1, InetAddress.getLoopbackAddress())) {
+            port = free.getLocalPort();
+        }
+        servers.add(new Server(
+                installation,
+                directory.resolve(name),
+                port,
+                Stream.concat(options.stream(), securityOptions.stream()).toList()));
+        return servers.getLast();
+    }
+
+    private String credentials() {
+        return password.isEmpty() ? "" : "root:" + password;
+    }
+
+    /** Returns all processes in the order of their starts. */
+    public List<Server> servers() {
+        return Collections.unmodifiableList(servers);
+    }
+
+    public Server configServer() {
+        return named("cfg").getFirst();
+    }
+
+    public Server router() {
+        return named("router").getFirst();
+    }
+
+    /** Returns the members of all shards, or of the unsharded replica set. */
+    public List<Server> members() {
+        return named("shard", "rs");
+    }
+
+    private List<Server> named(String... prefixes) {
+        return servers.stream()
+                .filter(server -> Stream.of(prefixes)
+                        .anyMatch(server.directory.getFileName().toString()::startsWith))
+                .toList();
+    }
+
+    /** Returns the router's connection string, with further options such as {@code maxPoolSize=0}. */
+    public String routerUri(String query) {
+        return router().uri(credentials(), router().host, query);
+    }
+
+    /** Returns a client that closes with the cluster. */
+    public MongoClient connect(String uri) {
+        clients.add(MongoClients.create(uri));
+        return clients.getLast();
     }
 
     public static Document admin(MongoClient client, String command) {
         return client.getDatabase("admin").runCommand(Document.parse(command));
     }
 
-    private String startReplicaSet(String name, int size, List<String> role) throws IOException {
-        List<String> hosts = new ArrayList<>();
-        List<String> members = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            List<String> options = new ArrayList<>(role);
-            options.addAll(List.of(
-                    "--replSet",
-                    name,
-                    "--dbpath",
-                    Files.createDirectory(directory.resolve(name + "-" + i)).toString(),
-                    "--oplogSize",
-                    "990"));
-            hosts.add(spawn("mongod", options));
-            members.add("{_id: " + i + ", host: '" + hosts.getLast() + "'}");
-            shardMembers.add(connect(hosts.getLast() + "/?directConnection=true&"));
-            admin(shardMembers.getLast(), "{ping: 1}");
+    /** Returns the sum of the processes' peak resident memory. */
+    public long peakResidentMegabytes() throws IOException {
+        long sum = 0;
+        for (Server server : servers) {
+            sum += server.peakResidentMegabytes();
         }
-        admin(shardMembers.getLast(), "{replSetInitiate: {_id: '" + name + "', members: " + members + "}}");
-        admin(connect(String.join(",", hosts) + "/?replicaSet=" + name + "&"), "{ping: 1}");
-        return name + "/" + String.join(",", hosts);
+        return sum;
     }
 
-    /** Returns a client for the hosts and options of a connection string, which end with {@code ?} or {@code &}. */
-    public MongoClient connect(String prefix) {
-        clients.add(MongoClients.create("mongodb://" + prefix + "serverSelectionTimeoutMS=120000"));
-        return clients.getLast();
-    }
-
-    /** Starts a process and returns its address. */
-    public String spawn(String program, List<String> options) throws IOException {
-        return spawn(program, options, new Host("127.0.0.1", List.of()));
-    }
-
-    /** An IP address, and the command that runs a program there. */
-    public record Host(String address, List<String> runner) {}
-
-    public String spawn(String program, List<String> options, Host host) throws IOException {
-        int port;
-        try (ServerSocket free = new ServerSocket(
-                NEXT_PORT.getAndUpdate(next -> next == 0 ? 0 : next + 1), 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
-        }
-        List<String> command = new ArrayList<>(installation
-                .map(path -> Files.isDirectory(path)
-                        ? List.of(path.resolve(program).toString())
-                        : List.of(path.toString(), program))
-                .orElseGet(() -> List.of(System.getProperty("ostraka.launcher", "./ostraka"), program)));
-        command.addAll(List.of("--port", Integer.toString(port), "--bind_ip", host.address()));
-        command.addAll(0, host.runner());
-        command.addAll(options);
-        ProcessBuilder builder = new ProcessBuilder(command);
-
-        builders.add(builder);
-        processes.add(builder.redirectErrorStream(true)
-                .redirectOutput(ProcessBuilder.Redirect.appendTo(
-                        directory.resolve(port + ".log").toFile()))
-                .start());
-        return host.address() + ":" + port;
-    }
-
-    @Override
-    public void close() throws IOException {
-        clients.forEach(MongoClient::close);
-        processes.forEach(process -> process.destroyForcibly().onExit().join());
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.sorted(Comparator.reverseOrder()).toList()) {
-                Files.delete(file);
-            }
-        }
-    }
-
-    /** Returns a process by its position in the order of starts. */
-    public ProcessHandle process(int number) {
-        return processes.get(number).toHandle();
-    }
-
-    public void killAndRestart(int number) throws IOException {
-        processes.get(number).destroyForcibly().onExit().join();
-        processes.set(number, builders.get(number).start());
+    public long cpuNanos() {
+        return servers.stream().mapToLong(Server::cpuMillis).sum() * 1_000_000;
     }
 
     public boolean runsThisBuild() {
-        return installation.isEmpty();
+        return installation.path().isEmpty();
     }
 
     public boolean runsMongodb() {
-        return installation.filter(Files::isDirectory).isPresent();
+        return installation.isMongodb();
     }
 
     public Path directory() {
         return directory;
-    }
-
-    public MongoClient configServer() {
-        return clients.getFirst();
     }
 
     /** Waits up to two minutes for background work, such as compaction, to end. */
@@ -204,6 +198,19 @@ public final class ProcessCluster implements AutoCloseable {
             if (cpuNanos() - before < 500_000_000) {
                 return;
             }
+        }
+    }
+
+    /** Kills the processes, and deletes all but their logs. */
+    @Override
+    public void close() throws IOException {
+        clients.forEach(MongoClient::close);
+        for (Server server : servers) {
+            server.kill();
+            server.close();
+        }
+        for (Path file : Directories.list(directory, ".*(?<!\\.log)")) {
+            Directories.delete(file);
         }
     }
 }

@@ -1,21 +1,23 @@
-package io.ostraka.bench.size;
+package io.ostraka.bench.cluster;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.time.Clock;
+import java.io.File;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
-import java.nio.file.NoSuchFileException;
 import java.nio.file.Path;
-import java.util.ArrayList;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -24,84 +26,113 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** A member or router of Ostraka or MongoDB whose directory can outlast its process. Linux only. */
+/** One process of Ostraka or MongoDB, with a direct client. Its directory outlasts it. */
 @NullMarked
-final class Server implements AutoCloseable {
-
+public final class Server implements AutoCloseable {
     private static final long TICK_MILLIS = 10;
+    private static final long POLL_NANOS = 50_000_000;
+    private static final Duration ELECTION_TIMEOUT = Duration.ofMinutes(3);
 
-    final Path directory;
-    final String host;
-    final MongoClient client;
-    private final Process process;
-    private final String replicaSet;
+    public final Path directory;
+    public final String host;
+    private final ProcessBuilder builder;
+    private final List<String> options;
+    private volatile Process process;
+    private volatile MongoClient client;
 
-    Server(List<String> program, Path directory, int port, String... options) throws IOException {
+    /** Starts a router if the options have {@code --configdb}, and a member otherwise. Waits until it replies. */
+    public Server(Installation installation, Path directory, int port, List<String> options) throws IOException {
         this.directory = Files.createDirectories(directory);
+        this.options = options;
         host = "127.0.0.1:" + port;
         // Fails if the port is taken, so that the client cannot reach another server.
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
-        List<String> command = new ArrayList<>(program);
+        boolean isRouter = options.contains("--configdb");
+        List<String> command = installation.command(isRouter ? "mongos" : "mongod", options);
         command.addAll(List.of("--bind_ip", "127.0.0.1", "--port", Integer.toString(port)));
-        command.addAll(List.of(options));
-        if (!command.contains("--configdb")) {
-            command.addAll(List.of("--dbpath", directory.toString(), "--oplogSize", "990"));
-            Map.of("--replSet", "rs", "--wiredTigerCacheSizeGB", "0.5").forEach((option, value) -> {
-                if (!command.contains(option)) {
-                    command.addAll(List.of(option, value));
-                }
-            });
+        if (!isRouter) {
+            command.addAll(List.of("--dbpath", directory.toString()));
         }
-        replicaSet = command.contains("--replSet") ? command.get(command.indexOf("--replSet") + 1) : "";
-        ProcessBuilder builder = new ProcessBuilder(command)
+        builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
-                .redirectOutput(Path.of(directory + ".log").toFile());
-
+                .redirectOutput(ProcessBuilder.Redirect.appendTo(
+                        Path.of(directory + ".log").toFile()));
         process = builder.start();
-        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(process::destroyForcibly));
-        client = MongoClients.create(
-                "mongodb://" + host + "/?directConnection=true&w=majority&serverSelectionTimeoutMS=180000");
+        Runtime.getRuntime().addShutdownHook(Thread.ofPlatform().unstarted(() -> process.destroyForcibly()));
+        client = MongoClients.create(uri("", host, "directConnection=true"));
         admin("{ping: 1}");
     }
 
-    /** Forms a replica set of this server and the others. */
-    void initiate(Server... others) {
-        admin("{replSetInitiate: " + configuration(1, others) + "}");
-        SizeBench.await(() -> isPrimary() || Stream.of(others).anyMatch(Server::isPrimary));
+    /** Returns a connection string for hosts that are configured like this one. */
+    String uri(String credentials, String hosts, String query) {
+        return "mongodb://" + (credentials.isEmpty() ? "" : credentials + "@") + hosts
+                + "/?w=majority&serverSelectionTimeoutMS=180000&tls=" + options.contains("--tlsMode")
+                + (query.isEmpty() ? "" : "&" + query);
     }
 
-    String configuration(int version, Server... others) {
-        return "{_id: '" + replicaSet + "', version: " + version + ", members: "
-                + IntStream.rangeClosed(0, others.length)
-                        .mapToObj(id -> "{_id: " + id + ", host: '" + (id == 0 ? host : others[id - 1].host) + "'}")
-                        .toList()
-                + "}";
+    void logIn(String credentials) {
+        client.close();
+        client = MongoClients.create(uri(credentials, host, "directConnection=true"));
     }
 
-    boolean isPrimary() {
+    public MongoClient client() {
+        return client;
+    }
+
+    /** Forms a replica set of this server alone. */
+    public void initiate() {
+        var _ = initiate(List.of(this));
+    }
+
+    /** Forms a replica set, and returns its primary. */
+    static Server initiate(List<Server> members) {
+        List<String> options = members.getFirst().options;
+        List<String> entries = IntStream.range(0, members.size())
+                .mapToObj(id -> "{_id: " + id + ", host: '" + members.get(id).host + "'}")
+                .toList();
+        members.getFirst()
+                .admin("{replSetInitiate: {_id: '" + options.get(options.indexOf("--replSet") + 1) + "', members: "
+                        + entries + "}}");
+        return awaitPrimary(members);
+    }
+
+    public static Server awaitPrimary(List<Server> members) {
+        long start = System.nanoTime();
+        while (true) {
+            Optional<Server> primary =
+                    members.stream().filter(Server::isPrimary).findFirst();
+            if (primary.isPresent()) {
+                return primary.get();
+            }
+            Check.that(System.nanoTime() - start < ELECTION_TIMEOUT.toNanos(), "the replica set elects a primary");
+            Clock.SYSTEM.pause(POLL_NANOS);
+        }
+    }
+
+    public boolean isPrimary() {
         return admin("{hello: 1}").getBoolean("isWritablePrimary");
     }
 
-    Document admin(String command) {
+    public Document admin(String command) {
         return ProcessCluster.admin(client, command);
     }
 
-    MongoCollection<BsonDocument> collection(String name) {
+    public MongoCollection<BsonDocument> collection(String name) {
         return client.getDatabase("bench").getCollection(name, BsonDocument.class);
     }
 
-    long rocksdb(String figure) {
+    public long rocksdb(String figure) {
         return admin("{serverStatus: 1}")
                 .getEmbedded(List.of("rocksdb", figure), Number.class)
                 .longValue();
     }
 
-    long cpuMillis() {
+    public long cpuMillis() {
         return process.info().totalCpuDuration().orElseThrow().toMillis();
     }
 
     /** Returns the CPU time of each live thread, by its ID and name. */
-    Map<String, Long> threadMillis() throws IOException {
+    public Map<String, Long> threadMillis() throws IOException {
         Map<String, Long> times = new HashMap<>();
         for (Path task : Directories.list(proc("task"), ".*")) {
             try {
@@ -111,7 +142,7 @@ final class Server implements AutoCloseable {
                 times.put(
                         stat.substring(0, end),
                         (Long.parseLong(fields[11]) + Long.parseLong(fields[12])) * TICK_MILLIS);
-            } catch (NoSuchFileException e) {
+            } catch (IOException _) {
                 // The thread has ended.
             }
         }
@@ -119,7 +150,7 @@ final class Server implements AutoCloseable {
     }
 
     /** Returns the ID of a Java thread by the end of its name, which Linux truncates. */
-    String threadId(String name) throws IOException {
+    public String threadId(String name) throws IOException {
         Process dump = new ProcessBuilder(
                         Path.of(System.getProperty("java.home"), "bin", "jcmd").toString(),
                         Long.toString(process.pid()),
@@ -133,15 +164,15 @@ final class Server implements AutoCloseable {
                 .group(1);
     }
 
-    long peakResidentMegabytes() throws IOException {
+    public long peakResidentMegabytes() throws IOException {
         return counter("status", "VmHWM:") >> 10;
     }
 
-    long deviceReadBytes() throws IOException {
+    public long deviceReadBytes() throws IOException {
         return counter("io", "read_bytes:");
     }
 
-    long deviceWrittenBytes() throws IOException {
+    public long deviceWrittenBytes() throws IOException {
         return counter("io", "write_bytes:");
     }
 
@@ -152,21 +183,41 @@ final class Server implements AutoCloseable {
                 .sum();
     }
 
-    private Path proc(String file) {
+    /** Returns a path in the process's directory under {@code /proc}. */
+    public Path proc(String file) {
         return Path.of("/proc", Long.toString(process.pid()), file);
     }
 
-    /** Waits until compaction or eviction has ended. */
-    void awaitIdle() {
-        SizeBench.await(() -> {
+    /** Returns the size of the files. A file that is deleted meanwhile counts as empty, and each link counts. */
+    public long diskBytes() {
+        return sizeOf(directory.toFile());
+    }
+
+    private static long sizeOf(File file) {
+        File[] children = file.listFiles();
+        return children == null
+                ? file.length()
+                : Stream.of(children).mapToLong(Server::sizeOf).sum();
+    }
+
+    /** Waits until compaction or eviction has ended, for at most ten minutes. */
+    public void awaitIdle() {
+        for (int second = 0; second < 600; second++) {
             long before = cpuMillis();
-            SizeBench.pause(1_000);
-            return cpuMillis() - before < 100;
-        });
+            Clock.SYSTEM.pause(1_000_000_000);
+            if (cpuMillis() - before < 100) {
+                return;
+            }
+        }
     }
 
     void kill() {
         process.destroyForcibly().onExit().join();
+    }
+
+    public void killAndRestart() throws IOException {
+        kill();
+        process = builder.start();
     }
 
     @Override

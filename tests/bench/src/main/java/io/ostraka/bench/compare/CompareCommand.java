@@ -1,11 +1,11 @@
 package io.ostraka.bench.compare;
 
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.regex.Pattern;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -23,15 +23,15 @@ public final class CompareCommand {
         if (arguments.isEmpty()) {
             throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod and mongos");
         }
-        String shape = argument(arguments, 1, benchmark.equals("rebalance") ? "shards" : "member");
+        String shape = argument(arguments, 1, "member");
         List<Integer> sizes = Stream.of(argument(arguments, 2, "100000").split(",", -1))
                 .map(Integer::valueOf)
                 .toList();
         if (sizes.size() > 1 && !benchmark.equals("compare")) {
             throw new IllegalArgumentException("Only compare takes several sizes");
         }
-        try (ProcessCluster ostraka = new ProcessCluster(Optional.empty());
-                ProcessCluster mongodb = new ProcessCluster(Optional.of(Path.of(arguments.getFirst())))) {
+        try (ProcessCluster ostraka = new ProcessCluster(Installation.THIS_BUILD);
+                ProcessCluster mongodb = new ProcessCluster(Installation.at(Path.of(arguments.getFirst())))) {
 
             Deployment ours = Deployment.start(ostraka, shape);
             Deployment theirs = Deployment.start(mongodb, shape);
@@ -59,7 +59,6 @@ public final class CompareCommand {
                                         size,
                                         Pattern.compile(argument(arguments, 3, ""))
                                                 .asPredicate());
-                    case "rebalance" -> new Comparison(ours, theirs).moveData(size);
                     default ->
                         new Comparison(ours, theirs)
                                 .run(

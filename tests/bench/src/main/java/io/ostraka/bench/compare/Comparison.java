@@ -1,7 +1,6 @@
 package io.ostraka.bench.compare;
 
 import com.mongodb.client.model.IndexOptions;
-import io.ostraka.bench.processes.ProcessCluster;
 import io.ostraka.bench.report.Figure;
 import java.util.ArrayList;
 import java.util.List;
@@ -135,70 +134,5 @@ final class Comparison {
                 ourNanos / 1e6,
                 theirNanos / 1e6,
                 figures.getLast().ratio());
-    }
-
-    /** Moves a collection's only chunk around the shards, idle and under load, then reshards it. */
-    void moveData(int size) {
-        for (Deployment on : List.of(ours, theirs)) {
-            on.client()
-                    .getDatabase("config")
-                    .getCollection("settings")
-                    .insertOne(Document.parse("{_id: 'chunksize', value: 1024}"));
-            on.admin("{shardCollection: 'bench.orders', key: {_id: 1}}");
-            on.orders().createIndex(new Document("customer", 1));
-            var _ = fill(on, "orders", size, id -> Orders.order(id, size));
-            on.processes().awaitIdle();
-        }
-        for (int move = 1; move <= 6; move++) {
-            command("migration and cleanup " + move, moveRange(move));
-        }
-        for (int move = 1; move <= 3; move++) {
-            moveUnderLoad(move, size);
-        }
-        // By default MongoDB makes resharding last at least five minutes.
-        ProcessCluster.admin(
-                theirs.processes().configServer(), "{setParameter: 1, reshardingMinimumOperationDurationMillis: 0}");
-        for (String field : List.of("customer", "number")) {
-            command(
-                    "resharding by " + field,
-                    "{reshardCollection: 'bench.orders', numInitialChunks: 3, key: {" + field + ": 'hashed'}}");
-        }
-        checkEqual(
-                "moved orders",
-                Workload.checksum(ours.orders().find(), false),
-                Workload.checksum(theirs.orders().find(), false));
-    }
-
-    private static String moveRange(int move) {
-        return "{moveRange: 'bench.orders', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, waitForDelete: true,"
-                + " toShard: 'shard" + move % 3 + "'}";
-    }
-
-    private void moveUnderLoad(int move, int size) {
-        BackgroundClients.Result our = BackgroundClients.during(ours, size, () -> ours.admin(moveRange(move)));
-        ours.processes().awaitIdle();
-        BackgroundClients.Result their = BackgroundClients.during(theirs, size, () -> theirs.admin(moveRange(move)));
-        theirs.processes().awaitIdle();
-        report("migration under client load " + move, our.nanos(), their.nanos());
-        System.out.printf(
-                Locale.ROOT,
-                "  read p99 %.1f against %.1f ms; write p99 %.1f against %.1f ms%n",
-                our.readMillis(),
-                their.readMillis(),
-                our.writeMillis(),
-                their.writeMillis());
-    }
-
-    private void command(String name, String command) {
-        report(name, time(ours, command), time(theirs, command));
-    }
-
-    /** Times a command. Its checkpoints and compactions then finish, so that they do not slow the other side. */
-    private static long time(Deployment on, String command) {
-        long start = System.nanoTime();
-        on.admin(command);
-        long nanos = System.nanoTime() - start;
-        on.processes().awaitIdle();
-        return nanos;
     }
 }

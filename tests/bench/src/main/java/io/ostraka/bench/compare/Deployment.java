@@ -4,7 +4,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.ProcessCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
@@ -110,10 +110,8 @@ record Deployment(
             return;
         }
         processes
-                .shardMembers()
-                .forEach(member -> ProcessCluster.admin(
-                        member,
-                        "{setParameter: 1, internalQueryFrameworkControl: '"
-                                + (classic ? "forceClassicEngine" : "trySbeRestricted") + "'}"));
+                .members()
+                .forEach(member -> member.admin("{setParameter: 1, internalQueryFrameworkControl: '"
+                        + (classic ? "forceClassicEngine" : "trySbeRestricted") + "'}"));
     }
 }

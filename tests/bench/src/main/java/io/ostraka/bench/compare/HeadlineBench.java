@@ -1,6 +1,7 @@
 package io.ostraka.bench.compare;
 
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.bench.report.Figure;
 import io.ostraka.bench.report.FigureReport;
 import io.ostraka.bench.size.SizeBench;
@@ -10,7 +11,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -57,8 +57,8 @@ public final class HeadlineBench {
     }
 
     private void measure(String shape, Cases cases) throws IOException {
-        try (ProcessCluster ostraka = new ProcessCluster(Optional.empty());
-                ProcessCluster reference = new ProcessCluster(Optional.of(mongodb))) {
+        try (ProcessCluster ostraka = new ProcessCluster(Installation.THIS_BUILD);
+                ProcessCluster reference = new ProcessCluster(Installation.at(mongodb))) {
             Deployment theirs = Deployment.start(reference, shape);
             Deployment ours = Deployment.start(ostraka, shape);
             versions = "Ostraka " + buildInfo(ours, "ostraka", "version") + " beside MongoDB "

@@ -1,11 +1,11 @@
 package io.ostraka.bench.compare;
 
 import com.mongodb.client.MongoClient;
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
-import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the {@link Outages} on this build and on another server, one after the other. */
@@ -21,27 +21,22 @@ public final class OutagesBench {
         List<Long> seeds = arguments.size() == 1
                 ? List.of(0L)
                 : arguments.stream().skip(1).map(Long::valueOf).toList();
-        measure("This build", Optional.empty(), seeds);
+        measure("This build", Installation.THIS_BUILD, seeds);
         if (!arguments.getFirst().equals("none")) {
-            measure("The other server", Optional.of(Path.of(arguments.getFirst())), seeds);
+            measure("The other server", Installation.at(Path.of(arguments.getFirst())), seeds);
         }
     }
 
-    private static void measure(String side, Optional<Path> installation, List<Long> seeds) throws IOException {
+    private static void measure(String side, Installation installation, List<Long> seeds) throws IOException {
         try (ProcessCluster cluster = new ProcessCluster(installation)) {
             MongoClient router = cluster.start(List.of(3, 1), "--wiredTigerCacheSizeGB", "1");
-            String address = router.getClusterDescription()
-                    .getServerDescriptions()
-                    .getFirst()
-                    .getAddress()
-                    .toString();
-            MongoClient crowd = cluster.connect(address + "/?maxPoolSize=0&maxConnecting=50&retryReads=false&");
-            MongoClient member = cluster.shardMembers().get(2);
+            MongoClient crowd = cluster.connect(cluster.routerUri("maxPoolSize=0&maxConnecting=50&retryReads=false"));
+            MongoClient member = cluster.members().get(2).client();
             Object term = ProcessCluster.admin(member, "{replSetGetStatus: 1}").get("term");
             for (long seed : seeds) {
                 Outages.Sizes sizes = Outages.Sizes.of(seed);
                 System.out.println(side + ", " + sizes);
-                new Outages(router, crowd, cluster.shardMembers().getLast(), sizes).run();
+                new Outages(router, crowd, cluster.members().getLast().client(), sizes).run();
             }
             System.out.println("Election term before and after: " + term + ", "
                     + ProcessCluster.admin(member, "{replSetGetStatus: 1}").get("term"));

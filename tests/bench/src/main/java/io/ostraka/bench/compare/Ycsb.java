@@ -3,7 +3,6 @@ package io.ostraka.bench.compare;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
-import io.ostraka.bench.load.Zipf;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.SplittableRandom;

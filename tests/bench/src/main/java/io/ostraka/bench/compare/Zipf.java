@@ -1,9 +1,9 @@
-package io.ostraka.bench.load;
+package io.ostraka.bench.compare;
 
 import java.util.random.RandomGenerator;
 
 /** Numbers below a bound, few of them often: Zipf's distribution with exponent 0.99, scattered over the range. */
-public final class Zipf {
+final class Zipf {
     private static final double THETA = 0.99;
 
     private final int bound;

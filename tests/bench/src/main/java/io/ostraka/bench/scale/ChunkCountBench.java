@@ -5,7 +5,6 @@ import static io.ostraka.bench.scale.ChunkedCluster.bound;
 
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
-import io.ostraka.bench.processes.ProcessCluster;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -158,8 +157,8 @@ public final class ChunkCountBench {
         cluster.create();
         cluster.processes().awaitIdle();
         cluster.admin("{reshardCollection: '" + NAMESPACE + "', key: {_id: 'hashed'}}");
-        return cluster.processes().shardMembers().stream()
-                .mapToLong(shard -> ProcessCluster.admin(shard, "{serverStatus: 1}")
+        return cluster.processes().members().stream()
+                .mapToLong(shard -> shard.admin("{serverStatus: 1}")
                         .getEmbedded(
                                 List.of("shardingStatistics", "resharding", "lastWritesBlockedMillis"), Long.class))
                 .max()

@@ -2,7 +2,8 @@ package io.ostraka.bench.scale;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
@@ -18,7 +19,6 @@ import io.ostraka.wire.transport.Sockets;
 import java.io.IOException;
 import java.util.List;
 import java.util.Objects;
-import java.util.Optional;
 import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -34,7 +34,7 @@ final class ChunkedCluster implements AutoCloseable {
     private static final int DOCUMENTS = 100;
     private static final long SPLIT_TIMEOUT_MILLIS = 120_000;
 
-    private final ProcessCluster processes = new ProcessCluster(Optional.empty());
+    private final ProcessCluster processes = new ProcessCluster(Installation.THIS_BUILD);
     private final MongoClient router;
     private final int chunks;
 
@@ -94,8 +94,7 @@ final class ChunkedCluster implements AutoCloseable {
         Document version = new Document("e", row.get("lastmodEpoch"))
                 .append("t", row.get("timestamp"))
                 .append("v", new BsonTimestamp(1, 0));
-        String config =
-                ProcessCluster.admin(processes.configServer(), "{hello: 1}").getString("me");
+        String config = processes.configServer().host;
         Clock clock = Clock.SYSTEM;
         try (ClusterClient client = new ClusterClient(new ClusterClient.Parts(
                 new Sockets(FrameBounds.DEFAULT, clock),

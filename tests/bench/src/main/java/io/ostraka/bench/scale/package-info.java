@@ -1,2 +1,2 @@
-/** What a million chunks on a thousand shards cost, without the machines. */
+/** Measures how the cost of operations grows with the number of chunks. */
 package io.ostraka.bench.scale;

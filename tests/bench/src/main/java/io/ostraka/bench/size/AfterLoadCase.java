@@ -1,6 +1,8 @@
 package io.ostraka.bench.size;
 
 import com.mongodb.client.MongoCollection;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.Server;
 import java.io.File;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -21,9 +23,9 @@ final class AfterLoadCase {
     private AfterLoadCase() {}
 
     static void run(Path mongodb) throws IOException {
-        for (Side side : Side.all(mongodb)) {
+        for (Installation side : SizeBench.sides(mongodb)) {
             SizeBench.deleteData();
-            try (Server server = side.start(0)) {
+            try (Server server = SizeBench.member(side, 0, "0.5")) {
                 server.initiate();
                 MongoCollection<BsonDocument> events = server.collection("events");
                 Events.createIndexes(events);

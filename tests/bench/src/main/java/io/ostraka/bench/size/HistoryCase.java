@@ -5,6 +5,7 @@ import com.mongodb.client.model.InsertOneModel;
 import com.mongodb.client.model.UpdateOneModel;
 import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.WriteModel;
+import io.ostraka.bench.cluster.Server;
 import java.io.IOException;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -28,11 +29,14 @@ final class HistoryCase {
 
     /** One write in ten deletes an event and inserts it again. The others change a counter. */
     static void run(int seconds, int rate, long events) throws IOException {
-        try (Server keeping = SizeBench.ostraka(
+        try (Server keeping = SizeBench.member(
+                        SizeBench.SMALLEST,
                         0,
+                        "0.5",
                         "--setParameter",
                         "minSnapshotHistoryWindowInSeconds=" + Math.max(3_600, 2L * seconds + 600));
-                Server plain = SizeBench.ostraka(1, "--setParameter", "minSnapshotHistoryWindowInSeconds=5")) {
+                Server plain = SizeBench.member(
+                        SizeBench.SMALLEST, 1, "0.5", "--setParameter", "minSnapshotHistoryWindowInSeconds=5")) {
             List<Server> both = List.of(keeping, plain);
             for (Server server : both) {
                 server.initiate();
@@ -91,7 +95,7 @@ final class HistoryCase {
     }
 
     static BsonTimestamp now(Server server) {
-        return server.client
+        return server.client()
                 .getDatabase("bench")
                 .runCommand(new BsonDocument("snapshotCatalog", new BsonInt32(1)), BsonDocument.class)
                 .getTimestamp("atClusterTime");
@@ -102,7 +106,7 @@ final class HistoryCase {
                 BsonDocument.parse("{find: 'events', filter: {views: -1}, readConcern: {level: 'snapshot'}}");
         find.getDocument("readConcern").put("atClusterTime", time);
         long start = System.nanoTime();
-        server.client.getDatabase("bench").runCommand(find);
+        server.client().getDatabase("bench").runCommand(find);
         return SizeBench.secondsSince(start);
     }
 

@@ -15,7 +15,7 @@ import org.bson.BsonDocument;
 import org.bson.conversions.Bson;
 import org.jspecify.annotations.NullMarked;
 
-/** Adds and drains shards under {@link SteadyClients}, without the page cache. Bytes and CPU time are those of all shard members. */
+/** Adds a shard under {@link SteadyClients}, without the page cache. Bytes and CPU time are those of all shard members. */
 @NullMarked
 final class MoveCases {
     private record Move(double megabytesPerSecond, double p99Millis) {}
@@ -29,7 +29,7 @@ final class MoveCases {
     /** The length of each measurement before the move. */
     private final int stepSeconds;
 
-    private MoveCases(ShardedCluster cluster, String key, int shards) throws IOException {
+    private MoveCases(ShardedCluster cluster, String key) throws IOException {
         this.cluster = cluster;
         MoveSettings settings = cluster.settings;
         stepSeconds = Math.clamp(settings.seconds() / 5, 1, 10);
@@ -41,7 +41,7 @@ final class MoveCases {
                 settings.cacheMegabytes(),
                 settings.chunkMegabytes(),
                 settings.members());
-        cluster.addShards(shards);
+        cluster.addShards(1);
         events = new ShardedEvents(cluster, key.equals("hashed"));
         events.load();
     }
@@ -72,25 +72,14 @@ final class MoveCases {
 
     private static Addition addShard(MoveSettings settings, String system, String key) throws IOException {
         try (ShardedCluster cluster = new ShardedCluster(settings, system, 2)) {
-            return new MoveCases(cluster, key, 1).addOne(key.equals("ranged"));
-        }
-    }
-
-    /** Goes from three shards to six and back, with a hashed key. */
-    static void growAndShrink(MoveSettings settings) throws IOException {
-        for (String method : settings.methods()) {
-            for (String system : settings.systems()) {
-                try (ShardedCluster cluster = new ShardedCluster(settings, system, 6)) {
-                    new MoveCases(cluster, "hashed", 3).addAndDrainThree(method);
-                }
-            }
+            return new MoveCases(cluster, key).addOne(key.equals("ranged"));
         }
     }
 
     private Addition addOne(boolean byTenant) throws IOException {
         try (PageCacheEvictor _ = cluster.evictPages()) {
             cluster.addShards(1);
-            warmUp(2);
+            warmUp();
             double scanSeconds = byTenant ? events.scanLargeTenant() : Double.NaN;
             long before = cluster.usage().readBytes();
             Clients.Result finds = Clients.run(8, stepSeconds, 2, events::find);
@@ -107,29 +96,9 @@ final class MoveCases {
         }
     }
 
-    private void addAndDrainThree(String method) throws IOException {
-        List<String> added = List.of("shard3", "shard4", "shard5");
-        boolean reshards = method.equals("reshard");
-        try (PageCacheEvictor _ = cluster.evictPages()) {
-            cluster.addShards(added.size());
-            warmUp(6);
-            measure(
-                    "Three shards to six (" + method + ")",
-                    added,
-                    () -> reshards ? reshard(6) : balance(this::isBalanced));
-            added.forEach(shard -> cluster.router.admin("{removeShard: '" + shard + "'}"));
-            measure(
-                    "Six shards to three (" + method + ")",
-                    added,
-                    () -> reshards
-                            ? reshard(3)
-                            : balance(() -> cluster.config("chunks").countDocuments(Filters.in("shard", added)) == 0));
-        }
-    }
-
-    private void warmUp(int shards) {
+    private void warmUp() {
         if (!cluster.isMongodb()) {
-            events.rehearse(shards, cluster.settings.warmUp());
+            events.rehearse(2, cluster.settings.warmUp());
         }
         var _ = Clients.run(8, 2 * stepSeconds, 1, events::findOrUpdate);
         cluster.awaitIdle();
@@ -162,15 +131,6 @@ final class MoveCases {
                         .summaryStatistics();
         Check.that(times.getCount() > 1, "a migration commits within the time limit");
         return (times.getMax() - times.getMin()) / 1e3;
-    }
-
-    /** Returns the seconds that resharding to the same key takes. {@code demoMode} waives MongoDB's minimum of five minutes. */
-    private double reshard(int shards) {
-        long start = System.nanoTime();
-        cluster.router.admin("{reshardCollection: '" + ShardedEvents.NAMESPACE + "', " + events.keyAndLayout
-                + ", forceRedistribution: true, numInitialChunks: " + shards
-                + (cluster.isMongodb() ? ", demoMode: true}" : "}"));
-        return SizeBench.secondsSince(start);
     }
 
     /** Counts as moved what the given shards have gained or lost. */

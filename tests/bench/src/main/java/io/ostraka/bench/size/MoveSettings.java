@@ -17,7 +17,7 @@ import org.jspecify.annotations.NullMarked;
  * @param cleanupDelay the seconds that orphans stay; the servers' default also outlasts a move of a few gigabytes
  * @param cacheMegabytes by default a sixth of the data, but at least MongoDB's minimum
  * @param keys the shard keys of {@code add}
- * @param methods how {@code grow} and {@code spread} move the data
+ * @param methods how {@code spread} moves the data
  * @param fastLoad whether MongoDB loads with a large cache, which makes its load time incomparable
  * @param parameters {@code name=value} pairs for Ostraka's shards
  */

@@ -3,6 +3,7 @@ package io.ostraka.bench.size;
 import static java.lang.foreign.ValueLayout.JAVA_INT;
 import static java.lang.foreign.ValueLayout.JAVA_LONG;
 
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
 import java.lang.foreign.Arena;

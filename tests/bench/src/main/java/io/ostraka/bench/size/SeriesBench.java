@@ -2,8 +2,9 @@ package io.ostraka.bench.size;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.InsertManyOptions;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.check.Check;
-import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -22,7 +23,6 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
 /** {@code ostraka bench series}: the disk space, insert rate and query speed of time series, beside MongoDB. */
 @NullMarked
@@ -70,18 +70,10 @@ public final class SeriesBench {
             throw new IllegalArgumentException(
                     "Name the directory that contains MongoDB's mongod, then any of " + new TreeMap<>(DEFAULTS));
         }
-        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
-        Path root = SizeBench.ROOT.resolve("series");
-        Directories.delete(root);
-        String[] cache = {"--wiredTigerCacheSizeGB", "1"};
+        SizeBench.deleteData();
         // This memory limit gives a heap of 1 GB.
-        try (Server ours = new Server(
-                        SizeBench.launcher("2560m", "mongod"), root.resolve("ostraka"), SizeBench.port(0), cache);
-                Server theirs = new Server(
-                        List.of(Path.of(arguments.getFirst(), "mongod").toString()),
-                        root.resolve("mongodb"),
-                        SizeBench.port(1),
-                        cache)) {
+        try (Server ours = SizeBench.member(Installation.THIS_BUILD.withMemory("2560m"), 0, "1");
+                Server theirs = SizeBench.member(Installation.at(Path.of(arguments.getFirst())), 1, "1")) {
             ours.initiate();
             theirs.initiate();
             new SeriesBench(settings, ours, theirs).compare();
@@ -146,7 +138,7 @@ public final class SeriesBench {
         long idle = passes.getAsLong();
         SizeBench.await(() -> passes.getAsLong() > idle);
         long start = System.nanoTime();
-        server.client.getDatabase("bench").runCommand(new Document("collMod", name).append("expireAfterSeconds", 1));
+        server.client().getDatabase("bench").runCommand(new Document("collMod", name).append("expireAfterSeconds", 1));
         long before = passes.getAsLong();
         SizeBench.await(() ->
                 passes.getAsLong() > before && server.collection(name).find().first() == null);
@@ -181,7 +173,7 @@ public final class SeriesBench {
     }
 
     private static double insert(Server server, SeriesData data) {
-        server.client
+        server.client()
                 .getDatabase("bench")
                 .runCommand(BsonDocument.parse(
                         "{create: '" + data.name() + "', timeseries: {timeField: 't', metaField: 'm', granularity: '"
@@ -199,7 +191,7 @@ public final class SeriesBench {
     }
 
     private static double diskBytes(Server server, String name) {
-        return server.client
+        return server.client()
                 .getDatabase("bench")
                 .runCommand(new Document("collStats", name))
                 .get("totalSize", Number.class)

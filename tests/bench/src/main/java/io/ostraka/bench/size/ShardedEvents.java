@@ -89,7 +89,7 @@ final class ShardedEvents {
                     cluster.config("chunks").find(Filters.eq("uuid", uuid)).into(new ArrayList<>())) {
                 int owner = Integer.parseInt(chunk.getString("shard").substring("shard".length()));
                 cluster.router
-                        .client
+                        .client()
                         .getDatabase("admin")
                         .runCommand(new Document("moveChunk", "bench.scratch")
                                 .append("bounds", List.of(chunk.get("min"), chunk.get("max")))
@@ -203,7 +203,7 @@ final class ShardedEvents {
     /** Returns the bytes that these shards own. */
     static long bytesOn(ShardedCluster cluster, List<String> shards) {
         Document distribution = cluster.router
-                .client
+                .client()
                 .getDatabase("admin")
                 .aggregate(List.of(
                         Document.parse("{$shardedDataDistribution: {}}"),

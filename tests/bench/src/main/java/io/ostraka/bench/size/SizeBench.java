@@ -1,6 +1,8 @@
 package io.ostraka.bench.size;
 
 import com.google.errorprone.annotations.FormatMethod;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.bench.report.Figure;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
@@ -12,26 +14,18 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
 import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
-/** {@code ostraka bench size}: data beyond the cache, and stand-ins for terabytes and many cores. */
+/** {@code ostraka bench size}: data beyond the cache, data movement and failover. */
 @NullMarked
 public final class SizeBench {
     static final Path ROOT = Path.of("target", "size").toAbsolutePath();
-    private static final List<String> CASES = List.of(
-            "uncached",
-            "files",
-            "collections",
-            "apply",
-            "expiry",
-            "failover",
-            "large",
-            "logs",
-            "stepdown",
-            "cold-stepdown",
-            "after-load");
-    private static final List<String> MOVE_CASES = List.of("add", "grow", "tenants", "spread");
+    private static final List<String> CASES = List.of("uncached", "apply", "stepdown", "cold-stepdown", "after-load");
+    private static final List<String> MOVE_CASES = List.of("add", "tenants", "spread");
+
+    /** Gives each process the smallest supported heap, 512 MB. */
+    static final Installation SMALLEST = Installation.THIS_BUILD.withMemory("1280m");
 
     private SizeBench() {}
 
@@ -50,7 +44,6 @@ public final class SizeBench {
                     + ", or of " + MOVE_CASES + " with " + MoveSettings.USAGE);
         }
         MoveSettings settings = MoveSettings.parse(Path.of(arguments.getFirst()), options);
-        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         for (String name : cases) {
             deleteData();
             switch (name) {
@@ -58,16 +51,9 @@ public final class SizeBench {
                 case "stepdown", "cold-stepdown" -> StepDownCase.run(settings.mongodb(), name.startsWith("cold"));
                 case "after-load" -> AfterLoadCase.run(settings.mongodb());
                 case "add" -> MoveCases.addShard(settings);
-                case "grow" -> MoveCases.growAndShrink(settings);
                 case "spread" -> SpreadCase.run(settings);
                 case "tenants" -> TenantCase.run(settings);
-                case "large" -> LargeDocumentCase.run(settings.mongodb());
-                case "logs" -> LogCase.run(settings.mongodb());
-                case "files" -> ManyFilesCase.run();
-                case "collections" -> ManyCollectionsCase.run();
-                case "apply" -> ReplicationCases.applyShare();
-                case "expiry" -> ExpiryCase.run();
-                default -> ReplicationCases.failover();
+                default -> ApplyCase.run();
             }
         }
     }
@@ -78,41 +64,46 @@ public final class SizeBench {
                 mongodb, List.of("megabytes=800", "seconds=40", "warmUp=25", "cleanup=false", "fastLoad=true")));
     }
 
-    static Server emptyMongodb(Path programs) throws IOException {
-        Path directory = ROOT.resolve("empty-mongodb");
-        Directories.delete(directory);
-        return new Server(List.of(programs.resolve("mongod").toString()), directory, port(3));
-    }
-
     /** Ports are fixed, because a kept directory names its own in the replica set configuration. */
-    static int port(int number) {
+    private static int port(int number) {
         return Integer.getInteger("ostraka.firstPort", 28_600) + number;
     }
 
-    /** Starts a member with the smallest supported heap, 512 MB. */
-    static Server ostraka(int number, String... options) throws IOException {
-        return start("1280m", number, options);
+    /** Returns this build and MongoDB, or the one that the property {@code ostraka.side} names. */
+    static List<Installation> sides(Path mongodb) {
+        return Stream.of(Installation.THIS_BUILD.withMemory("2g"), Installation.at(mongodb))
+                .filter(side -> side.name().equals(System.getProperty("ostraka.side", side.name())))
+                .toList();
     }
 
-    /** Starts a member whose garbage collection does not dominate its CPU time. */
-    static Server large(int number) throws IOException {
-        return start("6g", number);
+    /** Starts a member for a replica set of its own, in a directory that {@link #deleteData} deletes. */
+    static Server member(Installation installation, int number, String cacheGigabytes, String... options)
+            throws IOException {
+        return member(
+                installation, ROOT.resolve("data").resolve(Integer.toString(number)), number, cacheGigabytes, options);
     }
 
-    private static Server start(String memory, int number, String... options) throws IOException {
+    static Server member(
+            Installation installation, Path directory, int number, String cacheGigabytes, String... options)
+            throws IOException {
         return new Server(
-                launcher(memory, "mongod"),
-                ROOT.resolve("ostraka").resolve(Integer.toString(number)),
+                installation,
+                directory,
                 port(number),
-                options);
-    }
-
-    static List<String> launcher(String memory, String program) {
-        return List.of("env", "OSTRAKA_MEMORY=" + memory, System.getProperty("ostraka.launcher", "./ostraka"), program);
+                Stream.concat(
+                                Stream.of(
+                                        "--replSet",
+                                        "rs",
+                                        "--oplogSize",
+                                        "990",
+                                        "--wiredTigerCacheSizeGB",
+                                        cacheGigabytes),
+                                Stream.of(options))
+                        .toList());
     }
 
     static void deleteData() throws IOException {
-        Directories.delete(ROOT.resolve("ostraka"));
+        Directories.delete(ROOT.resolve("data"));
     }
 
     static void await(BooleanSupplier condition) {

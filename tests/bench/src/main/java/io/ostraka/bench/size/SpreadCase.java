@@ -116,7 +116,7 @@ final class SpreadCase {
     /** Returns each recipient's state and remaining seconds. */
     private List<String> progress() {
         return cluster.router
-                .client
+                .client()
                 .getDatabase("admin")
                 .aggregate(List.of(
                         Document.parse("{$currentOp: {allUsers: true}}"),

@@ -4,11 +4,13 @@ import com.mongodb.MongoNodeIsRecoveringException;
 import com.mongodb.MongoNotPrimaryException;
 import com.mongodb.MongoWriteConcernException;
 import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Accumulators;
 import com.mongodb.client.model.Aggregates;
 import com.mongodb.client.model.Sorts;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
+import io.ostraka.bench.cluster.Server;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
@@ -16,7 +18,6 @@ import java.util.SplittableRandom;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLongArray;
-import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -37,49 +38,42 @@ final class StepDownCase {
     private StepDownCase() {}
 
     static void run(Path mongodb, boolean uncached) throws IOException {
-        for (Side side : Side.all(mongodb)) {
-            SizeBench.deleteData();
-            String cache = uncached ? UNCACHED_GB : "0.5";
-            try (Server first = side.start(0, "--wiredTigerCacheSizeGB", cache);
-                    Server second = side.start(1, "--wiredTigerCacheSizeGB", cache);
-                    Server third = side.start(2, "--wiredTigerCacheSizeGB", cache)) {
-                first.initiate(second, third);
-                measure(side, List.of(first, second, third), uncached);
+        for (Installation side : SizeBench.sides(mongodb)) {
+            try (ProcessCluster cluster = new ProcessCluster(side)) {
+                MongoClient client =
+                        cluster.startUnsharded(3, "--wiredTigerCacheSizeGB", uncached ? UNCACHED_GB : "0.5");
+                measure(side, client, cluster.members(), uncached);
             }
         }
     }
 
-    private static void measure(Side side, List<Server> members, boolean uncached) {
-        String hosts = members.stream().map(member -> member.host).collect(Collectors.joining(","));
+    private static void measure(Installation side, MongoClient client, List<Server> members, boolean uncached) {
         int count = uncached ? UNCACHED_EVENTS : 50_000;
-        try (MongoClient client = MongoClients.create("mongodb://" + hosts + "/?replicaSet=rs&w=majority")) {
-            MongoCollection<BsonDocument> events =
-                    client.getDatabase("bench").getCollection("events", BsonDocument.class);
-            Events.createIndexes(events);
-            Events.load(events, 0, count);
-            try (PageCacheEvictor _ = new PageCacheEvictor(uncached ? members.toArray(Server[]::new) : new Server[0])) {
-                AtomicLongArray perSecond = new AtomicLongArray(WARM_SECONDS + AFTER_SECONDS + 10);
-                long start = System.nanoTime();
-                CompletableFuture<?> stepDown = CompletableFuture.runAsync(
-                        () -> members.stream()
-                                .filter(Server::isPrimary)
-                                .findFirst()
-                                .orElseThrow()
-                                .admin("{replSetStepDown: 60}"),
-                        CompletableFuture.delayedExecutor(WARM_SECONDS, TimeUnit.SECONDS));
-                var _ = Clients.run(THREADS, WARM_SECONDS + AFTER_SECONDS, 1, random -> {
-                    operate(events, random, (long) (count * Math.pow(random.nextDouble(), uncached ? 8 : 1)));
-                    perSecond.incrementAndGet(Math.min(perSecond.length() - 1, (int) SizeBench.secondsSince(start)));
-                });
-                stepDown.join();
-                double before = mean(perSecond, WARM_SECONDS - BEFORE_SECONDS, WARM_SECONDS);
-                SizeBench.print(
-                        "%s: %.0f operations a second before the step-down; seconds 3 to 10 after it: %.2f of that; seconds 11 to 25: %.2f",
-                        side.name(),
-                        before,
-                        mean(perSecond, WARM_SECONDS + 2, WARM_SECONDS + 10) / before,
-                        mean(perSecond, WARM_SECONDS + 10, WARM_SECONDS + AFTER_SECONDS) / before);
-            }
+        MongoCollection<BsonDocument> events = client.getDatabase("bench").getCollection("events", BsonDocument.class);
+        Events.createIndexes(events);
+        Events.load(events, 0, count);
+        try (PageCacheEvictor _ = new PageCacheEvictor(uncached ? members.toArray(Server[]::new) : new Server[0])) {
+            AtomicLongArray perSecond = new AtomicLongArray(WARM_SECONDS + AFTER_SECONDS + 10);
+            long start = System.nanoTime();
+            CompletableFuture<?> stepDown = CompletableFuture.runAsync(
+                    () -> members.stream()
+                            .filter(Server::isPrimary)
+                            .findFirst()
+                            .orElseThrow()
+                            .admin("{replSetStepDown: 60}"),
+                    CompletableFuture.delayedExecutor(WARM_SECONDS, TimeUnit.SECONDS));
+            var _ = Clients.run(THREADS, WARM_SECONDS + AFTER_SECONDS, 1, random -> {
+                operate(events, random, (long) (count * Math.pow(random.nextDouble(), uncached ? 8 : 1)));
+                perSecond.incrementAndGet(Math.min(perSecond.length() - 1, (int) SizeBench.secondsSince(start)));
+            });
+            stepDown.join();
+            double before = mean(perSecond, WARM_SECONDS - BEFORE_SECONDS, WARM_SECONDS);
+            SizeBench.print(
+                    "%s: %.0f operations a second before the step-down; seconds 3 to 10 after it: %.2f of that; seconds 11 to 25: %.2f",
+                    side.name(),
+                    before,
+                    mean(perSecond, WARM_SECONDS + 2, WARM_SECONDS + 10) / before,
+                    mean(perSecond, WARM_SECONDS + 10, WARM_SECONDS + AFTER_SECONDS) / before);
         }
     }
 

@@ -2,6 +2,8 @@ package io.ostraka.bench.size;
 
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
@@ -24,13 +26,13 @@ final class UncachedCase {
     private UncachedCase() {}
 
     static void run(Path mongodb) throws IOException {
-        List<String> mongod = List.of(mongodb.resolve("mongod").toString());
+        Installation mongod = Installation.at(mongodb);
         Path kept = loadMongodb(mongod);
-        try (Server loading = SizeBench.ostraka(0)) {
+        try (Server loading = SizeBench.member(SizeBench.SMALLEST, 0, "0.5")) {
             load(loading);
         }
-        try (Server ours = SizeBench.ostraka(0);
-                Server theirs = new Server(mongod, kept, SizeBench.port(3));
+        try (Server ours = SizeBench.member(SizeBench.SMALLEST, 0, "0.5");
+                Server theirs = SizeBench.member(mongod, kept, 3, "0.5");
                 PageCacheEvictor _ = new PageCacheEvictor(ours, theirs)) {
             SizeBench.await(() -> ours.isPrimary() && theirs.isPrimary());
             List<Server> both = List.of(ours, theirs);
@@ -45,11 +47,12 @@ final class UncachedCase {
     }
 
     /** Loads once for each installation, with a larger cache to save time. */
-    private static Path loadMongodb(List<String> mongod) throws IOException {
-        Path kept = SizeBench.ROOT.resolve("mongodb-" + Integer.toHexString(Objects.hash(mongod, SizeBench.port(3))));
+    private static Path loadMongodb(Installation mongod) throws IOException {
+        Path kept = SizeBench.ROOT.resolve(
+                "mongodb-" + Integer.toHexString(Objects.hash(mongod, Integer.getInteger("ostraka.firstPort"))));
         if (!Files.exists(kept.resolve("loaded"))) {
             Directories.delete(kept);
-            try (Server server = new Server(mongod, kept, SizeBench.port(3), "--wiredTigerCacheSizeGB", "4")) {
+            try (Server server = SizeBench.member(mongod, kept, 3, "4")) {
                 load(server);
             }
             Files.createFile(kept.resolve("loaded"));

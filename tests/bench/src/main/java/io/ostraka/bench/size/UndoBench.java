@@ -5,17 +5,15 @@ import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import org.slf4j.LoggerFactory;
 
 /** Measures {@code ostraka undo}, and what the history that it reads costs. */
 @NullMarked
 public final class UndoBench {
     private static final String USAGE =
-            "Name a case and its settings: tenant [tenantMB=20] [collectionMB=200] | list [collectionMB=1000] | whole [collectionMB=5000] | history [seconds=3600] [rate=500] [collectionMB=200]";
+            "Name a case and its settings: tenant [tenantMB=20] [collectionMB=200] | list [collectionMB=1000] | history [seconds=3600] [rate=500] [collectionMB=200]";
     private static final Map<String, Map<String, Integer>> DEFAULTS = Map.of(
             "tenant", Map.of("tenantMB", 20, "collectionMB", 200),
             "list", Map.of("collectionMB", 1_000),
-            "whole", Map.of("collectionMB", 5_000),
             "history", Map.of("seconds", 3_600, "rate", 500, "collectionMB", 200));
 
     private UndoBench() {}
@@ -33,14 +31,12 @@ public final class UndoBench {
                 throw new IllegalArgumentException(USAGE);
             }
         }
-        ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         SizeBench.deleteData();
         // An event has about a kilobyte.
         long events = settings.getOrDefault("collectionMB", 0) * (long) Events.BATCH;
         switch (arguments.getFirst()) {
             case "tenant" -> UndoCases.tenant(settings.getOrDefault("tenantMB", 0) * (long) Events.BATCH, events);
             case "list" -> UndoCases.list(events);
-            case "whole" -> UndoCases.wholeCollection(events);
             default -> HistoryCase.run(settings.getOrDefault("seconds", 0), settings.getOrDefault("rate", 0), events);
         }
         SizeBench.deleteData();

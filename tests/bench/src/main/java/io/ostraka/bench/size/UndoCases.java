@@ -4,13 +4,15 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.InsertManyOptions;
 import com.mongodb.client.model.Updates;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.check.Check;
 import java.io.BufferedReader;
 import java.io.IOException;
 import java.io.Writer;
 import java.nio.charset.StandardCharsets;
 import java.nio.file.Path;
-import java.util.ArrayList;
 import java.util.List;
 import java.util.stream.LongStream;
 import java.util.stream.Stream;
@@ -27,7 +29,7 @@ final class UndoCases implements AutoCloseable {
     private static final int SHARDS = 3;
     private static final int ROUNDS = 3;
 
-    private final List<Server> servers = new ArrayList<>();
+    private final ProcessCluster processes = new ProcessCluster(SizeBench.SMALLEST);
     private final Server router;
     private final MongoCollection<BsonDocument> events;
     private final long ownEvents;
@@ -36,32 +38,13 @@ final class UndoCases implements AutoCloseable {
     /** The first {@code ownEvents} belong to tenant 0. */
     private UndoCases(long ownEvents, long count) throws IOException {
         this.ownEvents = ownEvents;
-        String[] history = {"--setParameter", "minSnapshotHistoryWindowInSeconds=86400"};
-        for (int i = 0; i <= SHARDS; i++) {
-            servers.add(SizeBench.ostraka(
-                    i,
-                    Stream.concat(
-                                    Stream.of(i == SHARDS ? "--configsvr" : "--shardsvr", "--replSet", "set" + i),
-                                    Stream.of(history))
-                            .toArray(String[]::new)));
-            servers.getLast().initiate();
-        }
-        router = new Server(
-                SizeBench.launcher("1280m", "mongos"),
-                directory("router"),
-                SizeBench.port(SHARDS + 1),
-                "--configdb",
-                "set" + SHARDS + "/" + servers.getLast().host);
-        for (int i = 0; i < SHARDS; i++) {
-            router.admin("{addShard: 'set" + i + "/" + servers.get(i).host + "'}");
-        }
-        servers.addFirst(router);
-        router.admin("{balancerStop: 1}");
-        router.admin("{enableSharding: 'bench', primaryShard: 'set0'}");
+        var _ = processes.start(SHARDS, 1, "--wiredTigerCacheSizeGB", "0.5");
+        router = processes.router();
+        router.admin("{enableSharding: 'bench', primaryShard: 'shard0'}");
         router.admin("{shardCollection: 'bench.events', key: {tenant: 1}}");
         for (int i = 1; i < SHARDS; i++) {
             router.admin("{moveRange: 'bench.events', min: {tenant: " + i * TENANTS / SHARDS
-                    + "}, max: {tenant: {$maxKey: 1}}, toShard: 'set" + i + "'}");
+                    + "}, max: {tenant: {$maxKey: 1}}, toShard: 'shard" + i + "'}");
         }
         events = router.collection("events");
         for (long first = 0; first < count; first += Events.BATCH) {
@@ -71,10 +54,6 @@ final class UndoCases implements AutoCloseable {
                             .toList(),
                     new InsertManyOptions().ordered(false));
         }
-    }
-
-    private static Path directory(String name) {
-        return SizeBench.ROOT.resolve("ostraka").resolve(name);
     }
 
     private BsonInt32 tenantOf(long number) {
@@ -98,14 +77,6 @@ final class UndoCases implements AutoCloseable {
                         round, ownEvents, count, seconds, during, others.takeLatencies());
                 cluster.check(Filters.eq("tenant", 0), ownEvents);
             }
-        }
-    }
-
-    static void wholeCollection(long count) throws IOException {
-        try (UndoCases cluster = new UndoCases(0, count)) {
-            BsonTimestamp time = cluster.damage(Filters.empty());
-            SizeBench.print("Undid %d events in %.1f s, in a heap of 256 MB", count, cluster.undo(time, "{}"));
-            cluster.check(Filters.empty(), count);
         }
     }
 
@@ -136,8 +107,9 @@ final class UndoCases implements AutoCloseable {
     }
 
     private List<String> command(String... options) {
-        List<String> command = new ArrayList<>(SizeBench.launcher("640m", "undo"));
-        command.addAll(List.of("--uri", "mongodb://" + router.host));
+        List<String> command = Installation.THIS_BUILD
+                .withMemory("640m")
+                .command("undo", List.of("--uri", "mongodb://" + router.host));
         command.addAll(List.of(options));
         return command;
     }
@@ -165,7 +137,7 @@ final class UndoCases implements AutoCloseable {
 
     /** Returns the seconds that the tool took, with its start. */
     private double undo(BsonTimestamp time, String filter) throws IOException {
-        Path directory = directory("undo" + undos++);
+        Path directory = processes.directory().resolve("undo" + undos++);
         List<String> command =
                 command("--ns", "bench.events", "--filter", filter, "--dir", directory.toString(), "--apply");
         command.addAll(List.of(
@@ -180,7 +152,7 @@ final class UndoCases implements AutoCloseable {
     }
 
     @Override
-    public void close() {
-        servers.forEach(Server::close);
+    public void close() throws IOException {
+        processes.close();
     }
 }

@@ -1,2 +1,2 @@
-/** Benchmarks of a shard with much data, many files or many collections. */
+/** Benchmarks with gigabytes of data: uncached reads, data movement, failover, time series and undo. */
 package io.ostraka.bench.size;

@@ -1,206 +1,234 @@
 package io.ostraka.bench.soak;
 
-import static io.ostraka.bench.processes.ProcessCluster.admin;
-
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
-import io.ostraka.bench.processes.ProcessCluster;
+import com.mongodb.client.MongoDatabase;
+import com.mongodb.client.model.CountOptions;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.core.check.Check;
-import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
-import java.io.File;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.Optional;
+import java.util.concurrent.ExecutorService;
+import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
-import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs two shards of three members with a key file and TLS under {@link SoakLoad}, migrations and backups. Only the first shard's
- * members are killed, so that leaks show in the other processes. Linux only.
+ * Runs checked clients on two shards of three members, with default settings, a key file and TLS. It adds a continuous backup,
+ * migrations, kills, bursts of overload and an undo. Only the first shard's members are killed, so that leaks show in the other
+ * processes. Linux only.
  */
 @NullMarked
 public final class SoakBench {
-    private static final long SAMPLE_NANOS = 30_000_000_000L;
-    private static final int SAMPLES_PER_CYCLE = 9;
+    private static final Installation INSTALLATION = Installation.THIS_BUILD.withMemory("2g");
+    private static final int MEMBERS = 3;
+    private static final int ACCOUNT_CLIENTS = 4;
+    private static final int BURST_CLIENTS = 200;
+    private static final Duration BURST = Duration.ofSeconds(5);
+    private static final Duration ROUND = Duration.ofSeconds(30);
+    private static final int ROUNDS_PER_CYCLE = 9;
 
-    private record Server(String name, MongoClient client) {}
+    /** A shorter run makes and undoes its mistake earlier, in proportion. */
+    private static final Duration FULL_LENGTH = Duration.ofMinutes(90);
+
+    private static final int MISTAKE_MINUTE = 10;
+    private static final int UNDO_MINUTE = 55;
 
     private final ProcessCluster cluster;
-    private final String password = Ids.system().uuid().toString().replace("-", "");
-    private final Path keyFile;
     private final SoakCertificate certificate;
-    private int failures;
-    private final List<Server> servers = new ArrayList<>();
-    private final SoakReport report = new SoakReport();
+    private final MongoClient crowd;
+    private final AccountLoad accounts;
+    private final EventLoad events;
+    private final SearchLoad search;
+    private final Mistake mistake;
+    private final List<EventWatcher> watchers;
+    private int failedRounds;
 
     private SoakBench(ProcessCluster cluster) throws IOException {
         this.cluster = cluster;
         certificate = SoakCertificate.createAndTrust(cluster.directory());
-        keyFile = Files.writeString(
-                Files.createTempFile(cluster.directory(), "cluster", ".key"),
-                Ids.system().uuid().toString().replace("-", ""));
+        Path keyFile = Files.writeString(Files.createTempFile(cluster.directory(), "cluster", ".key"), secret());
+        cluster.useDefaultOplog();
+        cluster.secure(
+                Stream.concat(Stream.of("--keyFile", keyFile.toString()), certificate.serverOptions().stream())
+                        .toList(),
+                secret());
+        MongoClient client = cluster.start(2, MEMBERS);
+        cluster.router().admin("{balancerStart: 1}");
+        // The events start on the shard whose members are killed.
+        cluster.router().admin("{enableSharding: 'soak', primaryShard: 'shard0'}");
+        crowd = cluster.connect(cluster.routerUri("appName=burst&maxPoolSize=0&maxIdleTimeMS=60000"));
+        accounts = new AccountLoad(client);
+        events = new EventLoad(client);
+        search = new SearchLoad(client);
+        mistake = new Mistake(client);
+        MongoDatabase database = client.getDatabase("soak");
+        List<Document> inserts = List.of(Document.parse("{$match: {operationType: 'insert', 'ns.coll': 'events'}}"));
+        watchers = List.of(
+                new EventWatcher(database.getCollection("events").watch(inserts)),
+                new EventWatcher(database.watch(inserts)));
+    }
+
+    private static String secret() {
+        return Ids.system().uuid().toString().replace("-", "");
     }
 
     public static void run(List<String> arguments) throws IOException {
         Path output = Files.createDirectories(Path.of(arguments.size() < 2 ? "target/soak" : arguments.get(1)));
-        try (ProcessCluster cluster = new ProcessCluster(Optional.empty())) {
-            new SoakBench(cluster)
-                    .soak(Duration.ofMinutes(arguments.isEmpty() ? 120 : Long.parseLong(arguments.getFirst())), output);
+        Duration length = arguments.isEmpty() ? FULL_LENGTH : Duration.ofMinutes(Long.parseLong(arguments.getFirst()));
+        try (ProcessCluster cluster = new ProcessCluster(INSTALLATION)) {
+            System.out.println("The servers' logs are in " + cluster.directory());
+            new SoakBench(cluster).soak(length, output);
         }
         System.out.println("All checks passed. The charts are in " + output.resolve("soak.html"));
     }
 
-    private String start(String name, String program, String... options) throws IOException {
-        String address = cluster.spawn(
-                program,
-                Stream.of(List.of(options), List.of("--keyFile", keyFile.toString()), certificate.serverOptions())
-                        .flatMap(List::stream)
-                        .toList());
-        servers.add(new Server(
-                name, cluster.connect("root:" + password + "@" + address + "/?directConnection=true&tls=true&")));
-        return address;
-    }
-
-    private String startReplicaSet(String name, String role, int size) throws IOException {
-        List<String> hosts = new ArrayList<>();
-        for (int i = 0; i < size; i++) {
-            hosts.add(start(
-                    name + i,
-                    "mongod",
-                    role,
-                    "--replSet",
-                    name,
-                    "--oplogSize",
-                    "16",
-                    "--wiredTigerCacheSizeGB",
-                    "0.25",
-                    "--dbpath",
-                    Files.createDirectory(cluster.directory().resolve(name + i)).toString()));
+    private void soak(Duration length, Path output) throws IOException {
+        String backups = cluster.directory().resolve("backup").toString();
+        Process backup = startTool(
+                "backup",
+                List.of(
+                        "--to",
+                        backups,
+                        "--follow",
+                        "--uri",
+                        cluster.routerUri(""),
+                        "--tlsCAFile",
+                        certificate.authority()));
+        try (Workers workers = new Workers()) {
+            for (int i = 0; i < ACCOUNT_CLIENTS; i++) {
+                workers.start(accounts::operate);
+            }
+            workers.start(events::insert);
+            workers.start(search::operate);
+            watchers.forEach(watcher -> workers.start(_ -> watcher.poll()));
+            runRounds(length, workers, output);
+            Check.that(backup.isAlive(), "the continuous backup keeps running");
+        } finally {
+            backup.destroy();
+            backup.onExit().join();
         }
-        List<MongoClient> anonymous = hosts.stream()
-                .map(host -> cluster.connect(host + "/?directConnection=true&tls=true&"))
-                .toList();
-        anonymous.forEach(member -> admin(member, "{ping: 1}"));
-        admin(
-                anonymous.getFirst(),
-                "{replSetInitiate: {_id: '" + name + "', members: "
-                        + IntStream.range(0, size)
-                                .mapToObj(i -> "{_id: " + i + ", host: '" + hosts.get(i) + "'}")
-                                .toList()
-                        + "}}");
-        admin(anonymous.getFirst(), "{createUser: 'root', pwd: '" + password + "', roles: ['root']}");
-        return name + "/" + String.join(",", hosts);
+        accounts.check();
+        events.check();
+        for (int poll = 0; !watchersHaveReceived(events.acknowledged()); poll++) {
+            Check.that(poll < 1_000, "the streams deliver the last events");
+            watchers.forEach(EventWatcher::poll);
+        }
+        runTool("backup", List.of("--verify", backups));
+        Check.that(mistake.isIntact(), "the undo has restored every order");
+        Check.that(failedRounds == 0, "every migration and check succeeds");
     }
 
-    private void soak(Duration duration, Path output) throws IOException {
-        List<String> shards =
-                List.of(startReplicaSet("east", "--shardsvr", 3), startReplicaSet("west", "--shardsvr", 3));
-        String address = start("router", "mongos", "--configdb", startReplicaSet("config", "--configsvr", 1));
-        MongoClient router = servers.getLast().client();
-        shards.forEach(shard -> admin(router, "{addShard: '" + shard + "'}"));
-        admin(router, "{shardCollection: 'soak.accounts', key: {_id: 'hashed'}, numInitialChunks: 8}");
-        try (SoakLoad load = new SoakLoad(router)) {
-            long start = System.nanoTime();
-            for (int round = 0; System.nanoTime() - start < duration.toNanos(); round++) {
-                try {
-                    disturb(round, address, load);
-                    Clock.SYSTEM.pause(SAMPLE_NANOS);
-                    sample(TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start), load.takeLatencies());
-                } catch (MongoException | IOException e) {
-                    failures++;
-                    System.out.println("Round " + round + " failed: " + e.getMessage());
+    private void runRounds(Duration length, Workers workers, Path output) throws IOException {
+        SoakReport report = new SoakReport();
+        ResourceSampler sampler = new ResourceSampler(cluster, report);
+        double scale = Math.min(1, (double) length.toSeconds() / FULL_LENGTH.toSeconds());
+        List<String> undoOptions = new ArrayList<>();
+        boolean undone = false;
+        long start = System.nanoTime();
+        for (int round = 0; System.nanoTime() - start < length.toNanos(); round++) {
+            double minute = (System.nanoTime() - start) / 60e9 / scale;
+            try {
+                if (undoOptions.isEmpty() && minute >= MISTAKE_MINUTE) {
+                    undoOptions.addAll(mistake.make());
+                } else if (!undone && minute >= UNDO_MINUTE) {
+                    undone = true;
+                    undo(undoOptions);
                 }
-                report.write(output);
+                disturb(round);
+                int inserted = events.acknowledged();
+                Clock.SYSTEM.pause(ROUND.toNanos());
+                workers.check();
+                accounts.check();
+                events.check();
+                if (!watchersHaveReceived(inserted)) {
+                    System.out.println("In round " + round + ", a stream is more than a round behind");
+                }
+                long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
+                report.add(second, "stored events", "all", events.stored());
+                sampler.sample(second, workers.takeLatencies());
+            } catch (MongoException | IOException e) {
+                failedRounds++;
+                System.out.println("Round " + round + " failed: " + e.getMessage());
+            }
+            report.write(output);
+        }
+        System.out.print(report.summary());
+    }
+
+    private boolean watchersHaveReceived(int count) {
+        return watchers.stream().allMatch(watcher -> watcher.hasReceived(count));
+    }
+
+    private void disturb(int round) throws IOException {
+        int cycle = round / ROUNDS_PER_CYCLE;
+        switch (round % ROUNDS_PER_CYCLE) {
+            case 1 ->
+                cluster.router().admin("{moveChunk: 'soak.accounts', find: {_id: 0}, to: 'shard" + cycle % 2 + "'}");
+            case 4 -> cluster.members().get(cycle % MEMBERS).killAndRestart();
+            case 7 -> overload();
+            default -> {}
+        }
+    }
+
+    /** Sends more scans than the cluster can finish, and repeats those that miss their time limit. */
+    private void overload() {
+        long start = System.nanoTime();
+        try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
+            for (int i = 0; i < BURST_CLIENTS; i++) {
+                threads.execute(() -> {
+                    while (System.nanoTime() - start < BURST.toNanos()) {
+                        try {
+                            crowd.getDatabase("soak")
+                                    .getCollection("accounts")
+                                    .countDocuments(
+                                            Document.parse("{note: {$regex: 'x.*y'}}"),
+                                            new CountOptions().maxTime(2, TimeUnit.SECONDS));
+                        } catch (MongoException _) {
+                            // Expected during the burst.
+                        }
+                    }
+                });
             }
         }
-        Check.that(failures == 0, "every migration, backup and check succeeds");
     }
 
-    private void disturb(int round, String router, SoakLoad load) throws IOException {
-        int cycle = round / SAMPLES_PER_CYCLE;
-        switch (round % SAMPLES_PER_CYCLE) {
-            case 1 ->
-                admin(
-                        servers.getLast().client(),
-                        "{moveChunk: 'soak.accounts', find: {_id: 0}, to: '" + (cycle % 2 == 0 ? "east" : "west")
-                                + "'}");
-            case 4 -> cluster.killAndRestart(cycle % 3);
-            case 7 -> backUp(router);
-            default -> load.check();
-        }
+    private void undo(List<String> selection) throws IOException {
+        // The undo command takes its TLS files in the connection string.
+        String uri = cluster.routerUri("tlsCAFile=" + certificate.authority());
+        runTool(
+                "undo",
+                Stream.concat(
+                                selection.stream(),
+                                Stream.of(
+                                        "--uri",
+                                        uri,
+                                        "--dir",
+                                        cluster.directory().resolve("undo").toString(),
+                                        "--apply"))
+                        .toList());
+        Check.that(mistake.isIntact(), "the undo restores every order");
     }
 
-    private void backUp(String router) throws IOException {
-        Process backup = new ProcessBuilder(
-                        System.getProperty("ostraka.launcher", "./ostraka"),
-                        "backup",
-                        "--tlsCAFile",
-                        certificate.authority(),
-                        "--keep",
-                        "1",
-                        "--uri",
-                        "mongodb://root:" + password + "@" + router + "/?tls=true",
-                        "--to",
-                        cluster.directory().resolve("backup").toString())
+    private static Process startTool(String name, List<String> options) throws IOException {
+        return new ProcessBuilder(INSTALLATION.command(name, options))
                 .inheritIO()
                 .start();
-        if (backup.onExit().join().exitValue() != 0) {
-            throw new IOException("The backup exited with status " + backup.exitValue());
-        }
     }
 
-    private void sample(long second, List<Long> latencies) throws IOException {
-        if (!latencies.isEmpty()) {
-            report.add(second, "latency ms", "median", latencies.get(latencies.size() / 2) / 1_000_000);
-            report.add(second, "latency ms", "p99", latencies.get(latencies.size() * 99 / 100) / 1_000_000);
+    private static void runTool(String name, List<String> options) throws IOException {
+        int status = startTool(name, options).onExit().join().exitValue();
+        if (status != 0) {
+            throw new IOException("ostraka " + name + " exited with status " + status);
         }
-        for (int i = 0; i < servers.size(); i++) {
-            String name = servers.get(i).name();
-            Document memory =
-                    admin(servers.get(i).client(), "{serverStatus: 1}").get("mem", Document.class);
-            Path process = Path.of("/proc", Long.toString(cluster.process(i).pid()));
-            report.add(
-                    second,
-                    "heap MB",
-                    name,
-                    memory.get("heapUsed", Number.class).longValue());
-            report.add(
-                    second,
-                    "resident MB",
-                    name,
-                    memory.get("resident", Number.class).longValue());
-            report.add(
-                    second,
-                    "open files",
-                    name,
-                    Directories.list(process.resolve("fd"), ".*").size());
-            report.add(
-                    second,
-                    "threads",
-                    name,
-                    Directories.list(process.resolve("task"), ".*").size());
-            report.add(
-                    second,
-                    "disk MB",
-                    name,
-                    size(cluster.directory().resolve(name).toFile()) >> 20);
-        }
-    }
-
-    /** Tolerates files that disappear. A checkpoint's links count again. */
-    private static long size(File file) {
-        File[] children = file.listFiles();
-        return children == null
-                ? file.length()
-                : Stream.of(children).mapToLong(SoakBench::size).sum();
     }
 }

@@ -42,6 +42,25 @@ final class SoakReport {
         Files.writeString(directory.resolve("soak.html"), page);
     }
 
+    /** Returns a table with the median of each series in each ten minutes. */
+    String summary() {
+        StringBuilder table = new StringBuilder("Medians of each ten minutes\n");
+        group(samples, Sample::measure).forEach((measure, all) -> {
+            table.append(measure).append('\n');
+            group(all, Sample::series).forEach((name, series) -> {
+                table.append(String.format(Locale.ROOT, "  %-10s", name));
+                for (List<Sample> period : group(series, sample -> Long.toString(sample.second / 600))
+                        .values()) {
+                    long[] values =
+                            period.stream().mapToLong(Sample::value).sorted().toArray();
+                    table.append(String.format(Locale.ROOT, "%8d", values[values.length / 2]));
+                }
+                table.append('\n');
+            });
+        });
+        return table.toString();
+    }
+
     private static Map<String, List<Sample>> group(List<Sample> all, Function<Sample, String> key) {
         return all.stream().collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()));
     }

@@ -3,6 +3,7 @@ package io.ostraka.bench.stream;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoCursor;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.core.time.Clock;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -159,14 +160,14 @@ final class WatchedInserts implements AutoCloseable {
         });
     }
 
-    private void await(BooleanSupplier condition, String problem) throws InterruptedException {
+    private void await(BooleanSupplier condition, String problem) {
         long start = System.nanoTime();
         while (failure.get() == null && !condition.getAsBoolean()) {
             if (System.nanoTime() - start > TIMEOUT_SECONDS * SECOND) {
                 throw new IllegalStateException(
                         "Case " + watcherCase + " failed: after " + TIMEOUT_SECONDS + " seconds, " + problem);
             }
-            Thread.sleep(5);
+            Clock.SYSTEM.pause(5_000_000);
         }
         throwFailure();
     }
@@ -180,7 +181,7 @@ final class WatchedInserts implements AutoCloseable {
 
     /** Closes the streams, and throws if one has failed or received an unexpected event since the last round. */
     @Override
-    public void close() throws InterruptedException {
+    public void close() {
         closed = true;
         await(() -> readers.stream().noneMatch(Thread::isAlive), "not all streams had closed");
     }

@@ -1,16 +1,16 @@
 package io.ostraka.bench.stream;
 
-import static io.ostraka.bench.processes.ProcessCluster.admin;
+import static io.ostraka.bench.cluster.ProcessCluster.admin;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
-import io.ostraka.bench.processes.ProcessCluster;
+import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.ProcessCluster;
 import java.io.IOException;
 import java.util.EnumMap;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
-import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -37,16 +37,14 @@ public final class WatchersBench {
         this.cluster = cluster;
         router = cluster.start(settings.shards(), 1);
         // Each waiting stream holds a connection, so the pool has no limit.
-        streamClient = cluster.connect(router.getClusterDescription()
-                        .getServerDescriptions()
-                        .getFirst()
-                        .getAddress() + "/?maxPoolSize=0&maxConnecting=" + WatchedInserts.CONCURRENT_OPENS + "&");
+        streamClient =
+                cluster.connect(cluster.routerUri("maxPoolSize=0&maxConnecting=" + WatchedInserts.CONCURRENT_OPENS));
     }
 
     public static void run(List<String> arguments) throws IOException, InterruptedException {
         WatcherSettings settings = WatcherSettings.parse(arguments);
         Map<WatcherCase, Cost> ours;
-        try (ProcessCluster cluster = new ProcessCluster(Optional.empty())) {
+        try (ProcessCluster cluster = new ProcessCluster(Installation.THIS_BUILD)) {
             WatchersBench bench = new WatchersBench(settings, cluster);
             bench.warmUp();
             Map<WatcherCase, Cost> costs =
@@ -57,7 +55,8 @@ public final class WatchersBench {
             ours = bench.compare("Ostraka");
         }
         if (!ours.isEmpty()) {
-            try (ProcessCluster cluster = new ProcessCluster(settings.mongodb())) {
+            try (ProcessCluster cluster =
+                    new ProcessCluster(Installation.at(settings.mongodb().orElseThrow()))) {
                 new WatchersBench(settings, cluster)
                         .compare("MongoDB")
                         .forEach((each, theirs) -> printRatio(each + ", Ostraka / MongoDB", ours.get(each), theirs));
@@ -177,7 +176,7 @@ public final class WatchersBench {
     }
 
     private ServerCpu cpu() throws IOException {
-        return ServerCpu.read(cluster, settings.shards());
+        return ServerCpu.read(cluster);
     }
 
     private static String percentile(long[] sortedNanos, int percent) {
