@@ -250,12 +250,18 @@ public final class MemberProcess implements AutoCloseable {
                 .onPlatformThread()
                 .every(MissingIndexes.INTERVAL, missingIndexes::update);
         foundation.tasks().housekeeping("housekeeping", () -> {
+            // This comes first, because any other step can throw once the store has failed.
+            Optional<? extends Throwable> failure = member.failure();
+            if (failure.isPresent()) {
+                failStop(failure.get(), process.hooks());
+                return;
+            }
             overload.sample();
             foundation.runMaintenance();
             member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();
             mirrored.updateTargets(foundation.tasks());
-            member.failure().ifPresentOrElse(cause -> failStop(cause, process.hooks()), member::runMaintenance);
+            member.runMaintenance();
         });
     }
 

@@ -35,11 +35,11 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
 @NullMarked
-@Tag("long")
 class DamagedPrimaryTest {
     private static final List<Document> DOCUMENTS = LocalMembers.documents(0, 1, 40_000);
 
     @Test
+    @Tag("long")
     void aDamagedPrimaryHandsOverDespiteItsPriority(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
@@ -63,6 +63,7 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void aDamagedPrimaryStaysIfAnEarlierReleaseWouldHandBack(@TempDir Path root) throws Exception {
         String release = Release.V0_2_0.classPath();
         int port = ChildProcess.freePorts(3);
@@ -151,6 +152,7 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void aMemberStopsIfTheStoreOfItsLocalDatabaseFails(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node node = members.replicaSet(Kind.ALONE, root, 1).getFirst();
@@ -170,6 +172,7 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void aConfigServerThatCannotStartNamesTheFile(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node node = members.replicaSet(Kind.CONFIG, root, 2).getFirst();
@@ -195,6 +198,7 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void aStoppedDdlOperationKeepsItsLocks(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             Node config =
@@ -240,6 +244,7 @@ class DamagedPrimaryTest {
     }
 
     @Test
+    @Tag("long")
     void aResumedIndexBuildRollsBack(@TempDir Path root) throws IOException {
         try (LocalMembers members = new LocalMembers()) {
             List<Node> nodes = members.replicaSet(Kind.ALONE, root, 2);
