@@ -17,7 +17,7 @@ if /i "%UNIT%"=="m" set /a "MEGABYTES=AMOUNT"
 if /i "%UNIT%"=="g" set /a "MEGABYTES=AMOUNT*1024"
 if /i "%UNIT%"=="t" set /a "MEGABYTES=AMOUNT*1048576"
 if %MEGABYTES% LSS 320 (
-  echo ostraka: OSTRAKA_MEMORY must be a size such as 4g or 1500m. Use at least 1g. 1>&2
+  echo ostraka: OSTRAKA_MEMORY must be a size such as 4g or 1500m. Use at least 1280m. 1>&2
   exit /b 1
 )
 rem Two fifths, up to the 31 GB that compressed pointers allow. An -Xmx in the JVM options overrides it.

@@ -3,6 +3,7 @@ package io.ostraka.acceptance.compatibility;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.node.OneNode;
 import io.ostraka.acceptance.support.SharedCluster;
 import io.ostraka.query.accumulator.AccumulatorKind;
@@ -12,6 +13,8 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.update.UpdateParser;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.io.InputStream;
 import java.nio.charset.StandardCharsets;
@@ -52,7 +55,7 @@ class CompatibilityTest {
 
     @Test
     void theDocumentSaysWhatTheTablesHold(SharedCluster shared) throws IOException {
-        String generated = generate(commands(shared.client()), memberCommands());
+        String generated = generate(commands(shared.client()), memberCommands(), shardCommands());
         if (Boolean.getBoolean("compatibility.write")) {
             Files.writeString(DOCUMENT, generated);
         }
@@ -68,6 +71,13 @@ class CompatibilityTest {
         }
     }
 
+    private static TreeSet<String> shardCommands() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT.withShards(1));
+                MongoClient client = MongoClients.create(cluster.shardConnectionString(0))) {
+            return commands(client);
+        }
+    }
+
     private static TreeSet<String> commands(MongoClient client) {
         Document reply = client.getDatabase("admin").runCommand(new Document("listCommands", 1));
         TreeSet<String> names =
@@ -76,24 +86,33 @@ class CompatibilityTest {
         return names;
     }
 
-    private static String generate(TreeSet<String> router, TreeSet<String> member) throws IOException {
+    private static String generate(TreeSet<String> router, TreeSet<String> member, TreeSet<String> shard)
+            throws IOException {
         Map<String, TreeSet<String>> documented = lists("/mongodb-8.0-names.txt");
         Map<String, TreeSet<String>> reasons = lists("/mongodb-8.0-reasons.txt");
         StringBuilder text = new StringBuilder();
         text.append(
                         "# Compatibility\n\nGenerated from the command and operator tables by `CompatibilityTest`; do not edit. ")
-                .append(
-                        "Each section lists the supported names of MongoDB 8.0. Unsupported names return an error; the tables")
-                .append(" say why.\n");
+                .append("Unsupported names return an error; the tables say why.\n");
         // Routers and members both have it if test commands are enabled, which they are not in the shared cluster.
         router.add("configureFailPoint");
         TreeSet<String> commands = new TreeSet<>(router);
         commands.addAll(member);
-        section(text, "Commands", commands, documented.get("commands"), reasons);
+        commands.addAll(shard);
+        TreeSet<String> own = lists("/ostraka-commands.txt").get("own");
+        assertThat(without(commands, documented.get("commands")))
+                .as("Commands that MongoDB 8.0 does not document. Classify each in ostraka-commands.txt")
+                .containsExactlyInAnyOrderElementsOf(lists("/ostraka-commands.txt").values().stream()
+                        .flatMap(TreeSet::stream)
+                        .toList());
+        section(text, "MongoDB's commands", without(commands, own), documented.get("commands"), reasons);
+        text.append("\n## Ostraka's own commands\n\n").append(names(own)).append("\n\n## Where commands run\n");
         text.append("\nOnly on `mongod`: ")
                 .append(names(without(member, router)))
+                .append("\n\nOnly on the members of a shard: ")
+                .append(names(without(without(shard, member), router)))
                 .append("\n\nOnly on `mongos`: ")
-                .append(names(without(router, member)))
+                .append(names(without(without(router, member), shard)))
                 .append("\n");
         Map<String, Collection<String>> words = new LinkedHashMap<>();
         words.put("filters", FilterParser.names());

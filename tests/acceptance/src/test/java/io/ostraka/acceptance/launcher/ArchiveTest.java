@@ -19,6 +19,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -52,14 +53,7 @@ class ArchiveTest {
     @ValueSource(strings = {"portable", "linux"})
     void runsAClusterAndTheTools(String kind) throws Exception {
         Path parent = Files.createDirectory(directory.resolve("unpacked " + kind));
-        run(List.of(
-                "tar",
-                "-xzf",
-                Directories.list(dist, ".*-" + kind + ".*gz").getFirst().toString(),
-                "-C",
-                parent.toString()));
-        assertThat(Directories.list(parent, ".*")).hasSize(1);
-        Path home = Directories.list(parent, ".*").getFirst();
+        Path home = unpack(kind, parent);
         assertSbomListsEveryJar(home);
         assertThat(Directories.list(home.resolve("licenses"), "lucene-core-.*").getFirst())
                 .isDirectoryRecursivelyContaining("glob:**/META-INF/NOTICE.txt");
@@ -98,6 +92,36 @@ class ArchiveTest {
             assertThat(server.stop()).isZero();
         }
         assertThat(log).content(StandardCharsets.UTF_8).contains("Java vector incubator API enabled");
+    }
+
+    @Test
+    void theLeastMemoryOfTheManualSuffices() throws Exception {
+        int megabytes = LeastMemory.documentedMegabytes();
+        Path parent = Files.createDirectory(directory.resolve("least memory"));
+        int port = ChildProcess.freePorts(1);
+        List<String> command = new ArrayList<>(command(
+                unpack("linux", parent),
+                "mongod",
+                "--port",
+                "" + port,
+                "--dbpath",
+                Files.createDirectory(parent.resolve("data")).toString()));
+        command.add(2, "OSTRAKA_MEMORY=" + megabytes + "m");
+        try (ChildProcess server = ChildProcess.startCommand(command, line -> line.contains("\"id\": 23016"));
+                MongoClient client = MongoClients.create("mongodb://127.0.0.1:" + port)) {
+            LeastMemory.assertFits(client, server.pid(), megabytes);
+        }
+    }
+
+    private static Path unpack(String kind, Path parent) throws Exception {
+        run(List.of(
+                "tar",
+                "-xzf",
+                Directories.list(dist, ".*-" + kind + ".*gz").getFirst().toString(),
+                "-C",
+                parent.toString()));
+        assertThat(Directories.list(parent, ".*")).hasSize(1);
+        return Directories.list(parent, ".*").getFirst();
     }
 
     private static void assertSbomListsEveryJar(Path home) throws Exception {
