@@ -45,7 +45,7 @@ class ShardCountTest {
             console, collection tabs         | n      | 1         | 1           | bytes       | 1        | 1       | 1
             console, other tabs              | n      | 1         | bytes       | 1           | 1        | bytes   | n
             router start                     | bytes  | bytes     | 1           | 1           | 1        | 1       | 1
-            shard failover                   | 1      | bytes     | n           | 1           | 1        | 1       | 1
+            shard failover                   | 1      | bytes     | bytes       | 1           | 1        | 1       | 1
             config failover                  | n      | 1         | bytes       | 1           | 1        | 1       | 1
             shardCollection                  | n      | 1         | 1           | 1           | 1        | 1       | 1
             resharding's switch              | n^2    | log bytes | 1           | log bytes   | 1        | n       | 1
