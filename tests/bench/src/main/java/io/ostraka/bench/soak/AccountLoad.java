@@ -24,8 +24,8 @@ final class AccountLoad {
 
     private final MongoClient client;
     private final MongoCollection<Document> accounts;
-    private final AtomicInteger acknowledged = new AtomicInteger();
-    private final AtomicInteger attempted = new AtomicInteger();
+    private final WriteCount visits = new WriteCount();
+    private final WriteCount transfers = new WriteCount();
 
     AccountLoad(MongoClient client) {
         ProcessCluster.admin(client, "{shardCollection: 'soak.accounts', key: {_id: 'hashed'}, numInitialChunks: 8}");
@@ -36,49 +36,75 @@ final class AccountLoad {
                 .mapToObj(id -> new Document("_id", id)
                         .append("balance", 0)
                         .append("visits", 0)
+                        .append("transfers", 0)
                         .append("note", "x".repeat(500)))
                 .toList());
     }
 
-    void operate(Random random) {
-        Bson one = Filters.eq(random.nextInt(ACCOUNTS));
-        Bson other = Filters.eq(random.nextInt(ACCOUNTS));
+    void transfer(Random random) {
+        Bson from = anyAccount(random);
+        Bson to = anyAccount(random);
+        Bson debit = Updates.combine(Updates.inc("balance", -1), Updates.inc("transfers", 1));
         try (ClientSession session = client.startSession()) {
-            switch (random.nextInt(4)) {
-                case 0 ->
-                    session.withTransaction(() -> {
-                        accounts.updateOne(session, one, Updates.inc("balance", -1));
-                        return accounts.updateOne(session, other, Updates.inc("balance", 1));
-                    });
-                case 1 ->
-                    session.withTransaction(() -> accounts.insertOne(
-                            session, Objects.requireNonNull(accounts.findOneAndDelete(session, one))));
-                case 2 -> {
-                    attempted.incrementAndGet();
-                    Check.that(
-                            accounts.updateOne(one, Updates.inc("visits", 1)).getModifiedCount() == 1,
-                            "an update finds its account");
-                    acknowledged.incrementAndGet();
-                }
-                default -> Check.that(accounts.countDocuments(one) == 1, "each account exists once");
-            }
+            transfers.count(() -> session.withTransaction(() -> {
+                accounts.updateOne(session, from, debit);
+                return accounts.updateOne(session, to, Updates.inc("balance", 1));
+            }));
         }
+    }
+
+    void reinsert(Random random) {
+        Bson account = anyAccount(random);
+        try (ClientSession session = client.startSession()) {
+            session.withTransaction(() ->
+                    accounts.insertOne(session, Objects.requireNonNull(accounts.findOneAndDelete(session, account))));
+        }
+    }
+
+    void visit(Random random) {
+        visits.count(() -> Check.that(
+                accounts.updateOne(anyAccount(random), Updates.inc("visits", 1)).getModifiedCount() == 1,
+                "an update finds its account"));
+    }
+
+    void read(Random random) {
+        Check.that(accounts.countDocuments(anyAccount(random)) == 1, "each account exists once");
+    }
+
+    private static Bson anyAccount(Random random) {
+        return Filters.eq(random.nextInt(ACCOUNTS));
     }
 
     /** Throws if a snapshot has the wrong totals. */
     void check() {
-        int least = acknowledged.get();
+        int leastVisits = visits.acknowledged.get();
+        int leastTransfers = transfers.acknowledged.get();
         Document totals = Objects.requireNonNull(accounts.withReadConcern(ReadConcern.SNAPSHOT)
-                .aggregate(List.of(Document.parse(
-                        "{$group: {_id: 0, n: {$sum: 1}, balance: {$sum: '$balance'}, visits: {$sum: '$visits'}}}")))
+                .aggregate(List.of(Document.parse("{$group: {_id: 0, n: {$sum: 1}, balance: {$sum: '$balance'},"
+                        + " visits: {$sum: '$visits'}, transfers: {$sum: '$transfers'}}}")))
                 .first());
-        int most = attempted.get();
-        if (totals.getInteger("n") != ACCOUNTS
-                || totals.getInteger("balance") != 0
-                || totals.getInteger("visits") < least
-                || totals.getInteger("visits") > most) {
+        requireTotal(totals, "n", ACCOUNTS, ACCOUNTS);
+        requireTotal(totals, "balance", 0, 0);
+        requireTotal(totals, "visits", leastVisits, visits.attempted.get());
+        requireTotal(totals, "transfers", leastTransfers, transfers.attempted.get());
+    }
+
+    private static void requireTotal(Document totals, String field, int least, int most) {
+        if (totals.getInteger(field) < least || totals.getInteger(field) > most) {
             throw new IllegalStateException(
-                    "Wrong totals " + totals.toJson() + "; expected " + least + " to " + most + " visits");
+                    "Expected " + field + " from " + least + " to " + most + " in " + totals.toJson());
+        }
+    }
+
+    /** The bounds on how many writes of one kind have been applied. */
+    private static final class WriteCount {
+        final AtomicInteger attempted = new AtomicInteger();
+        final AtomicInteger acknowledged = new AtomicInteger();
+
+        void count(Runnable write) {
+            attempted.incrementAndGet();
+            write.run();
+            acknowledged.incrementAndGet();
         }
     }
 }

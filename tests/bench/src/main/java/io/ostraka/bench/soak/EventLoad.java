@@ -32,6 +32,8 @@ final class EventLoad {
 
     EventLoad(MongoClient client) {
         ProcessCluster.admin(client, "{shardCollection: 'soak.events', key: {_id: 1}}");
+        // The live events would fit in one chunk of the default size, which would never split or migrate.
+        ProcessCluster.admin(client, "{configureCollectionBalancing: 'soak.events', chunkSize: 8}");
         events = client.getDatabase("soak").getCollection("events");
         events.createIndex(new Document("at", 1), new IndexOptions().expireAfter(TTL_MINUTES, TimeUnit.MINUTES));
     }
@@ -74,9 +76,5 @@ final class EventLoad {
                         == end - checked,
                 "each acknowledged event is stored once");
         checked = end;
-    }
-
-    long stored() {
-        return events.estimatedDocumentCount();
     }
 }

@@ -33,17 +33,17 @@ final class Mistake {
 
     /** Makes the mistake, and returns the options of {@code ostraka undo} that select it. */
     List<String> make() {
-        BsonTimestamp before = ProcessCluster.admin(client, "{ping: 1}").get("operationTime", BsonTimestamp.class);
+        String before = clusterTime(client);
         orders.updateMany(Filters.eq("tenant", TENANT), Updates.set("price", 0));
         orders.deleteMany(Filters.and(Filters.eq("tenant", TENANT), Filters.lt("_id", ORDERS.size() / 3)));
         Check.that(!isIntact(), "the mistake changes the orders");
-        return List.of(
-                "--ns",
-                "soak.orders",
-                "--filter",
-                "{tenant: " + TENANT + "}",
-                "--time",
-                Integer.toUnsignedString(before.getTime()) + ":" + Integer.toUnsignedString(before.getInc()));
+        return List.of("--ns", "soak.orders", "--filter", "{tenant: " + TENANT + "}", "--time", before);
+    }
+
+    /** Returns the current cluster time as a value for the tools' {@code --time}. */
+    static String clusterTime(MongoClient client) {
+        BsonTimestamp time = ProcessCluster.admin(client, "{ping: 1}").get("operationTime", BsonTimestamp.class);
+        return Integer.toUnsignedString(time.getTime()) + ":" + Integer.toUnsignedString(time.getInc());
     }
 
     boolean isIntact() {

@@ -1,12 +1,15 @@
 package io.ostraka.bench.soak;
 
+import com.mongodb.client.MongoClient;
 import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
+import java.time.Duration;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,6 +32,7 @@ final class ResourceSampler {
         }
         report.add(second, "latency ms", "median", latencies.get(latencies.size() / 2) / 1_000_000);
         report.add(second, "latency ms", "p99", latencies.get(latencies.size() * 99 / 100) / 1_000_000);
+        sampleEvents(second);
         for (Server server : cluster.servers()) {
             String name = server.directory.getFileName().toString();
             long cpuMillis = server.cpuMillis();
@@ -66,8 +70,48 @@ final class ResourceSampler {
                 report.add(second, "disk MB", name, server.diskBytes() >> 20);
                 // The oplog grows until it reaches its default size, which takes longer than a run.
                 report.add(second, "oplog MB", name, oplogBytes(server) >> 20);
+                report.add(second, "history MB", name, server.rocksdb("historyBytes") >> 20);
+                report.add(second, "history minutes", name, historyMinutes(server));
             }
         }
+    }
+
+    private void sampleEvents(long second) {
+        MongoClient router = cluster.router().client();
+        Document distribution = Objects.requireNonNull(router.getDatabase("admin")
+                .aggregate(List.of(
+                        Document.parse("{$shardedDataDistribution: {}}"),
+                        Document.parse("{$match: {ns: 'soak.events'}}")))
+                .first());
+        for (Document shard : distribution.getList("shards", Document.class)) {
+            String name = shard.getString("shardName");
+            report.add(
+                    second,
+                    "owned events",
+                    name,
+                    shard.get("numOwnedDocuments", Number.class).longValue());
+            report.add(
+                    second,
+                    "orphaned events",
+                    name,
+                    shard.get("numOrphanedDocs", Number.class).longValue());
+        }
+        report.add(
+                second,
+                "chunks",
+                "all",
+                router.getDatabase("config").getCollection("chunks").countDocuments());
+    }
+
+    /** Returns how far back the member's snapshot history reaches. */
+    static long historyMinutes(Server member) {
+        Document status = member.admin("{serverStatus: 1}");
+        return Duration.between(
+                        status.get("snapshotHistory", Document.class)
+                                .getDate("readableFrom")
+                                .toInstant(),
+                        status.getDate("localTime").toInstant())
+                .toMinutes();
     }
 
     private static long oplogBytes(Server member) {

@@ -1,11 +1,13 @@
 package io.ostraka.bench.soak;
 
 import com.mongodb.MongoException;
+import com.mongodb.MongoExecutionTimeoutException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CountOptions;
 import io.ostraka.bench.cluster.Installation;
 import io.ostraka.bench.cluster.ProcessCluster;
+import io.ostraka.bench.cluster.Server;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
@@ -18,6 +20,7 @@ import java.util.List;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -31,7 +34,6 @@ import org.jspecify.annotations.NullMarked;
 public final class SoakBench {
     private static final Installation INSTALLATION = Installation.THIS_BUILD.withMemory("2g");
     private static final int MEMBERS = 3;
-    private static final int ACCOUNT_CLIENTS = 4;
     private static final int BURST_CLIENTS = 200;
     private static final Duration BURST = Duration.ofSeconds(5);
     private static final Duration ROUND = Duration.ofSeconds(30);
@@ -42,6 +44,9 @@ public final class SoakBench {
 
     private static final int MISTAKE_MINUTE = 10;
     private static final int UNDO_MINUTE = 55;
+
+    /** The default window of one hour, and the time that a member may take to notice its end. */
+    private static final int MAX_HISTORY_MINUTES = 65;
 
     private final ProcessCluster cluster;
     private final SoakCertificate certificate;
@@ -66,7 +71,7 @@ public final class SoakBench {
         cluster.router().admin("{balancerStart: 1}");
         // The events start on the shard whose members are killed.
         cluster.router().admin("{enableSharding: 'soak', primaryShard: 'shard0'}");
-        crowd = cluster.connect(cluster.routerUri("appName=burst&maxPoolSize=0&maxIdleTimeMS=60000"));
+        crowd = cluster.connect(cluster.routerUri("appName=burst&maxPoolSize=0&maxConnecting=50&maxIdleTimeMS=60000"));
         accounts = new AccountLoad(client);
         events = new EventLoad(client);
         search = new SearchLoad(client);
@@ -85,10 +90,11 @@ public final class SoakBench {
     public static void run(List<String> arguments) throws IOException {
         Path output = Files.createDirectories(Path.of(arguments.size() < 2 ? "target/soak" : arguments.get(1)));
         Duration length = arguments.isEmpty() ? FULL_LENGTH : Duration.ofMinutes(Long.parseLong(arguments.getFirst()));
-        try (ProcessCluster cluster = new ProcessCluster(INSTALLATION)) {
-            System.out.println("The servers' logs are in " + cluster.directory());
-            new SoakBench(cluster).soak(length, output);
-        }
+        ProcessCluster cluster = new ProcessCluster(INSTALLATION);
+        System.out.println("The servers' logs are in " + cluster.directory());
+        new SoakBench(cluster).soak(length, output);
+        // A failed run keeps its data for diagnosis. Its servers end with this JVM.
+        cluster.close();
         System.out.println("All checks passed. The charts are in " + output.resolve("soak.html"));
     }
 
@@ -104,16 +110,23 @@ public final class SoakBench {
                         cluster.routerUri(""),
                         "--tlsCAFile",
                         certificate.authority()));
+        SoakReport report = new SoakReport();
+        String end;
         try (Workers workers = new Workers()) {
-            for (int i = 0; i < ACCOUNT_CLIENTS; i++) {
-                workers.start(accounts::operate);
-            }
-            workers.start(events::insert);
-            workers.start(search::operate);
-            watchers.forEach(watcher -> workers.start(_ -> watcher.poll()));
-            runRounds(length, workers, output);
+            workers.start("transfers", accounts::transfer);
+            workers.start("reinserts", accounts::reinsert);
+            workers.start("visits", accounts::visit);
+            workers.start("reads", accounts::read);
+            workers.start("events", events::insert);
+            workers.start("search", search::operate);
+            watchers.forEach(watcher -> workers.start("stream " + watchers.indexOf(watcher), _ -> watcher.poll()));
+            runRounds(length, workers, report, output);
+            end = Mistake.clusterTime(cluster.router().client());
+            // The backup archives that time within a few polls.
+            Clock.SYSTEM.pause(TimeUnit.SECONDS.toNanos(10));
             Check.that(backup.isAlive(), "the continuous backup keeps running");
         } finally {
+            System.out.print(report.summary());
             backup.destroy();
             backup.onExit().join();
         }
@@ -123,13 +136,15 @@ public final class SoakBench {
             Check.that(poll < 1_000, "the streams deliver the last events");
             watchers.forEach(EventWatcher::poll);
         }
-        runTool("backup", List.of("--verify", backups));
+        restore(backups, end);
+        for (Server member : cluster.members()) {
+            Check.that(ResourceSampler.historyMinutes(member) <= MAX_HISTORY_MINUTES, "the history turns over");
+        }
         Check.that(mistake.isIntact(), "the undo has restored every order");
-        Check.that(failedRounds == 0, "every migration and check succeeds");
+        Check.that(failedRounds == 0, "every round succeeds");
     }
 
-    private void runRounds(Duration length, Workers workers, Path output) throws IOException {
-        SoakReport report = new SoakReport();
+    private void runRounds(Duration length, Workers workers, SoakReport report, Path output) throws IOException {
         ResourceSampler sampler = new ResourceSampler(cluster, report);
         double scale = Math.min(1, (double) length.toSeconds() / FULL_LENGTH.toSeconds());
         List<String> undoOptions = new ArrayList<>();
@@ -147,22 +162,20 @@ public final class SoakBench {
                 disturb(round);
                 int inserted = events.acknowledged();
                 Clock.SYSTEM.pause(ROUND.toNanos());
-                workers.check();
                 accounts.check();
                 events.check();
                 if (!watchersHaveReceived(inserted)) {
                     System.out.println("In round " + round + ", a stream is more than a round behind");
                 }
                 long second = TimeUnit.NANOSECONDS.toSeconds(System.nanoTime() - start);
-                report.add(second, "stored events", "all", events.stored());
                 sampler.sample(second, workers.takeLatencies());
+                workers.check();
             } catch (MongoException | IOException e) {
                 failedRounds++;
                 System.out.println("Round " + round + " failed: " + e.getMessage());
             }
             report.write(output);
         }
-        System.out.print(report.summary());
     }
 
     private boolean watchersHaveReceived(int count) {
@@ -181,7 +194,8 @@ public final class SoakBench {
     }
 
     /** Sends more scans than the cluster can finish, and repeats those that miss their time limit. */
-    private void overload() {
+    private void overload() throws IOException {
+        AtomicInteger timeouts = new AtomicInteger();
         long start = System.nanoTime();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
             for (int i = 0; i < BURST_CLIENTS; i++) {
@@ -193,12 +207,17 @@ public final class SoakBench {
                                     .countDocuments(
                                             Document.parse("{note: {$regex: 'x.*y'}}"),
                                             new CountOptions().maxTime(2, TimeUnit.SECONDS));
-                        } catch (MongoException _) {
-                            // Expected during the burst.
+                        } catch (MongoExecutionTimeoutException _) {
+                            timeouts.incrementAndGet();
+                        } catch (MongoException e) {
+                            System.out.println("A scan of the burst failed: " + e.getMessage());
                         }
                     }
                 });
             }
+        }
+        if (timeouts.get() == 0) {
+            throw new IOException("The burst did not overload the cluster");
         }
     }
 
@@ -217,6 +236,24 @@ public final class SoakBench {
                                         "--apply"))
                         .toList());
         Check.that(mistake.isIntact(), "the undo restores every order");
+    }
+
+    /** Verifies the backup, and restores it to a cluster time without starting the result. */
+    private void restore(String backups, String time) throws IOException {
+        Process verify = new ProcessBuilder(INSTALLATION.command("backup", List.of("--verify", backups)))
+                .redirectError(ProcessBuilder.Redirect.INHERIT)
+                .start();
+        List<String> results = verify.inputReader().lines().toList();
+        results.forEach(System.out::println);
+        Check.that(verify.onExit().join().exitValue() == 0, "the backup is intact");
+        // After a gap, the tool would have started a second backup.
+        Check.that(results.stream().filter(line -> line.endsWith("is intact")).count() == 1, "the backup has no gap");
+        String target = cluster.directory().resolve("restored").toString();
+        List<String> options = new ArrayList<>(List.of("--from", backups, "--to", target, "--time", time));
+        for (String name : List.of("cfg", "shard0", "shard1")) {
+            options.addAll(List.of("--host", name + "=" + name + ".invalid:27018"));
+        }
+        runTool("restore", options);
     }
 
     private static Process startTool(String name, List<String> options) throws IOException {

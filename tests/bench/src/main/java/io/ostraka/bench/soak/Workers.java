@@ -2,10 +2,13 @@ package io.ostraka.bench.soak;
 
 import com.mongodb.MongoException;
 import io.ostraka.core.time.Clock;
+import java.io.IOException;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import org.jspecify.annotations.NullMarked;
@@ -19,22 +22,28 @@ final class Workers implements AutoCloseable {
     private final List<Long> latencies = new ArrayList<>();
     private final AtomicInteger operations = new AtomicInteger();
     private final AtomicInteger failures = new AtomicInteger();
+
+    /** Whether each worker has had a successful operation since the last check. */
+    private final Map<String, Boolean> succeeded = new ConcurrentHashMap<>();
+
     private volatile boolean stopped;
 
-    void start(Consumer<Random> operation) {
+    void start(String name, Consumer<Random> operation) {
+        succeeded.put(name, false);
         Random random = new Random(threads.size());
         threads.add(CompletableFuture.runAsync(
-                () -> repeat(operation, random), Thread.ofPlatform().daemon()::start));
+                () -> repeat(name, operation, random), Thread.ofPlatform().daemon()::start));
     }
 
-    private void repeat(Consumer<Random> operation, Random random) {
+    private void repeat(String name, Consumer<Random> operation, Random random) {
         while (!stopped) {
             long start = System.nanoTime();
             try {
                 operation.accept(random);
+                succeeded.put(name, true);
             } catch (MongoException e) {
                 failures.incrementAndGet();
-                System.out.println("An operation failed: " + e.getMessage());
+                System.out.println("An operation of '" + name + "' failed: " + e.getMessage());
             }
             operations.incrementAndGet();
             synchronized (latencies) {
@@ -53,9 +62,15 @@ final class Workers implements AutoCloseable {
         }
     }
 
-    /** Throws if a client has seen a wrong result. */
-    void check() {
+    /** Throws if a client has seen a wrong result. Throws {@link IOException} if one has made no progress since the last check. */
+    void check() throws IOException {
         threads.stream().filter(CompletableFuture::isDone).forEach(CompletableFuture::join);
+        List<String> stalled = succeeded.keySet().stream()
+                .filter(name -> !succeeded.replace(name, true, false))
+                .toList();
+        if (!stalled.isEmpty()) {
+            throw new IOException("No operation has succeeded in " + stalled);
+        }
     }
 
     @Override
