@@ -1,4 +1,4 @@
-"""Starts the servers of the search benchmarks, and measures their time."""
+"""Starts the servers of the search benchmark, and measures their time."""
 
 import contextlib
 import os

@@ -29,7 +29,7 @@ public final class Main {
                    ostraka bench size DIR tenants [NAME=VALUE ...]    uncached reads by shard key, after a load
                    ostraka bench undo CASE [NAME=VALUE ...]   ostraka undo: tenant, list, or the cost of history
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
-                   ostraka bench search DIR [OPTION ...]  search beside PostgreSQL; DIR keeps the downloads
+                   ostraka bench search DIR --text [OPTION ...]  text search beside PostgreSQL; DIR keeps the downloads
                    ostraka bench chunks [COUNT]        snapshot reads, migrations, zones and a resharding with 800 and 64,000 chunks
                    ostraka bench soak [MINUTES [DIR]]  checked load with kills, overload, a backup and an undo; plots resource use
                    ostraka bench watchers [DIR] [NAME=VALUE ...]  CPU time per insert beside 1,000 change streams, and beside the MongoDB in DIR

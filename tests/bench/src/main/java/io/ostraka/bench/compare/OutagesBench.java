@@ -11,6 +11,8 @@ import org.jspecify.annotations.NullMarked;
 /** Runs the {@link Outages} on this build and on another server, one after the other. */
 @NullMarked
 public final class OutagesBench {
+    private static final String MEMORY = "4g";
+
     private OutagesBench() {}
 
     /** Takes MongoDB's program directory, another release's launcher or {@code none}, and then seeds. Seed 0 has fixed sizes. */
@@ -21,9 +23,12 @@ public final class OutagesBench {
         List<Long> seeds = arguments.size() == 1
                 ? List.of(0L)
                 : arguments.stream().skip(1).map(Long::valueOf).toList();
-        measure("This build", Installation.THIS_BUILD, seeds);
+        measure("This build", Installation.THIS_BUILD.withMemory(MEMORY), seeds);
         if (!arguments.getFirst().equals("none")) {
-            measure("The other server", Installation.at(Path.of(arguments.getFirst())), seeds);
+            measure(
+                    "The other server",
+                    Installation.at(Path.of(arguments.getFirst())).withMemory(MEMORY),
+                    seeds);
         }
     }
 

@@ -26,7 +26,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class StepDownCase {
     private static final int THREADS = 8;
-    private static final int WARM_SECONDS = Integer.getInteger("ostraka.warmSeconds", 120);
     private static final int BEFORE_SECONDS = 20;
     private static final int AFTER_SECONDS = 25;
 
@@ -48,12 +47,13 @@ final class StepDownCase {
     }
 
     private static void measure(Installation side, MongoClient client, List<Server> members, boolean uncached) {
+        int warmSeconds = uncached ? 60 : 120;
         int count = uncached ? UNCACHED_EVENTS : 50_000;
         MongoCollection<BsonDocument> events = client.getDatabase("bench").getCollection("events", BsonDocument.class);
         Events.createIndexes(events);
         Events.load(events, 0, count);
         try (PageCacheEvictor _ = new PageCacheEvictor(uncached ? members.toArray(Server[]::new) : new Server[0])) {
-            AtomicLongArray perSecond = new AtomicLongArray(WARM_SECONDS + AFTER_SECONDS + 10);
+            AtomicLongArray perSecond = new AtomicLongArray(warmSeconds + AFTER_SECONDS + 10);
             long start = System.nanoTime();
             CompletableFuture<?> stepDown = CompletableFuture.runAsync(
                     () -> members.stream()
@@ -61,19 +61,19 @@ final class StepDownCase {
                             .findFirst()
                             .orElseThrow()
                             .admin("{replSetStepDown: 60}"),
-                    CompletableFuture.delayedExecutor(WARM_SECONDS, TimeUnit.SECONDS));
-            var _ = Clients.run(THREADS, WARM_SECONDS + AFTER_SECONDS, 1, random -> {
+                    CompletableFuture.delayedExecutor(warmSeconds, TimeUnit.SECONDS));
+            var _ = Clients.run(THREADS, warmSeconds + AFTER_SECONDS, 1, random -> {
                 operate(events, random, (long) (count * Math.pow(random.nextDouble(), uncached ? 8 : 1)));
                 perSecond.incrementAndGet(Math.min(perSecond.length() - 1, (int) SizeBench.secondsSince(start)));
             });
             stepDown.join();
-            double before = mean(perSecond, WARM_SECONDS - BEFORE_SECONDS, WARM_SECONDS);
+            double before = mean(perSecond, warmSeconds - BEFORE_SECONDS, warmSeconds);
             SizeBench.print(
                     "%s: %.0f operations a second before the step-down; seconds 3 to 10 after it: %.2f of that; seconds 11 to 25: %.2f",
                     side.name(),
                     before,
-                    mean(perSecond, WARM_SECONDS + 2, WARM_SECONDS + 10) / before,
-                    mean(perSecond, WARM_SECONDS + 10, WARM_SECONDS + AFTER_SECONDS) / before);
+                    mean(perSecond, warmSeconds + 2, warmSeconds + 10) / before,
+                    mean(perSecond, warmSeconds + 10, warmSeconds + AFTER_SECONDS) / before);
         }
     }
 
