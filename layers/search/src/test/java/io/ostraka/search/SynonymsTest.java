@@ -66,6 +66,4 @@ class SynonymsTest {
         Synonyms.Loaded loaded = synonyms.of(new Namespace("d", "words"), AnalyzerName.STANDARD, _ -> {});
         return Analyzers.terms(loaded.expand(Analyzers.tokens(AnalyzerName.STANDARD, "seat")));
     }
-
-    /** Advances only by pauses. */
 }

@@ -238,7 +238,7 @@ class SimulationTest {
 
     private Optional<AssertionError> firstFailure(int worlds, Mutant mutant, Life life) throws IOException {
         long first = TestSize.seed(100);
-        int number = Seeds.given().isPresent() ? 1 : worlds;
+        int number = Seeds.given().isPresent() && mutant == Mutant.NONE ? 1 : worlds;
         // Parallel worlds would contend for the JVM's shared locks, which changes the order of their threads.
         for (int i = 0; i < number; i++) {
             try {
