@@ -9,7 +9,8 @@ import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The collections and indexes that a catalog change has removed. Everything that a member keeps in memory for a collection or index must go with it.
+ * The collections and indexes that a catalog change has removed. Everything that a member keeps in memory for a
+ * collection or index must go with it, or be pruned by the member's hourly cache expiry.
  *
  * @param idents the dropped collections and indexes
  * @param names the names whose collection was dropped, renamed or replaced

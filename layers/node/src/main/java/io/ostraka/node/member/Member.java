@@ -110,6 +110,7 @@ public final class Member implements AutoCloseable {
     private final ChangeStreams changeStreams;
     private final Profiles profiles;
     private final WriteUnits units;
+    private final Validators validators;
     private final WriteChecks checks;
     private final AtomicWrite atomicWrite;
     private final CollectionWriter collections;
@@ -195,8 +196,7 @@ public final class Member implements AutoCloseable {
                 settings.clock(),
                 (lsid, number) -> transactions().overtaken(lsid, number));
         transactions = new Transactions(units, sessions, settings.clock());
-        Validators validators = Validators.in(() -> context(() -> {}));
-        snapshots.onRemoval(validators::forget);
+        validators = Validators.in(() -> context(() -> {}));
         DocumentPreparer preparer = new DocumentPreparer(settings.ids(), validators, units::clockReading);
         transactionWriters = new TransactionWriters(transactions, snapshots, checks, preparer, collections, sessions);
         inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
@@ -376,6 +376,8 @@ public final class Member implements AutoCloseable {
         tasks.task("cache-expiry").every(Duration.ofHours(1), _ -> {
             engine.forgetUnusedEmptyRanges();
             snapshots.pruneCounters();
+            units.indexer().retain(snapshots.catalog());
+            validators.retain(snapshots.catalog());
         });
         if (!settings.opening().equals(SetOpening.ALONE)) {
             new MembershipTasks(set).start(tasks);

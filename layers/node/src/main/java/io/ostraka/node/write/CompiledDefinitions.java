@@ -3,8 +3,8 @@ package io.ostraka.node.write;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.memory.ParsedSize;
+import io.ostraka.node.catalog.Catalog;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,7 +35,8 @@ final class CompiledDefinitions<T> {
         return compiled;
     }
 
-    void forget(Set<Integer> idents) {
-        idents.forEach(byIdent::remove);
+    /** Discards the definitions that the catalog lacks: those that were dropped, or that an aborted transaction created. */
+    void retain(Catalog catalog) {
+        byIdent.keySet().removeIf(ident -> !catalog.uses(ident));
     }
 }

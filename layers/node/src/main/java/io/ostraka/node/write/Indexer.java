@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.KeyString;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.query.index.IndexDefinition;
@@ -97,8 +98,8 @@ public final class Indexer {
         return compiled.put(index.ident(), definition.toDocument(), fresh).keys();
     }
 
-    /** Discards the compiled forms of dropped indexes. */
-    void forget(Set<Integer> idents) {
-        compiled.forget(idents);
+    /** Discards the compiled forms of indexes that the catalog lacks. */
+    public void retain(Catalog catalog) {
+        compiled.retain(catalog);
     }
 }

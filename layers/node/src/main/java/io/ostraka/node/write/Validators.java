@@ -9,7 +9,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.node.catalog.CatalogRemovals;
+import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.DocumentTest;
@@ -63,9 +63,9 @@ public final class Validators {
         return new Validators(true, () -> contexts.get().with(() -> CALLER.get().checkAlive()));
     }
 
-    /** Discards the compiled validators of dropped collections. */
-    public void forget(CatalogRemovals removed) {
-        compiled.forget(removed.idents());
+    /** Discards the compiled validators of collections that the catalog lacks. */
+    public void retain(Catalog catalog) {
+        compiled.retain(catalog);
     }
 
     /**

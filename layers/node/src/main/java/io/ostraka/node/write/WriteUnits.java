@@ -34,10 +34,7 @@ public final class WriteUnits {
         primaries = new PrimaryStates(group, snapshots);
         proposer = new Proposer(group, clock, admission);
         fromMigrate = false;
-        snapshots.onRemoval(removed -> {
-            indexer.forget(removed.idents());
-            primaries.forget(removed.idents());
-        });
+        snapshots.onRemoval(removed -> primaries.forget(removed.idents()));
     }
 
     private WriteUnits(WriteUnits ordinary) {
