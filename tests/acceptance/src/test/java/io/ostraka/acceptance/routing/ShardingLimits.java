@@ -39,8 +39,10 @@ final class ShardingLimits {
 
     private static boolean hasFullShardKey(Combination combination) {
         Placement placement = combination.placement();
+        // A collation also applies to the strings that an embedded document may hold.
         boolean ignoresCase = placement == Placement.COLLATED
-                || (placement == Placement.STRING && combination.option() == Option.COLLATION);
+                || ((placement == Placement.STRING || placement == Placement.DOCUMENT)
+                        && combination.option() == Option.COLLATION);
         return !ignoresCase
                 && switch (combination.selector()) {
                     case KEY_AND_ID -> true;
