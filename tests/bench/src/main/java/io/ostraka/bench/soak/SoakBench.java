@@ -195,6 +195,8 @@ public final class SoakBench {
 
     /** Sends more scans than the cluster can finish, and repeats those that miss their time limit. */
     private void overload() throws IOException {
+        // One scan alone meets its time limit, so later timeouts are due to the burst.
+        scan();
         AtomicInteger timeouts = new AtomicInteger();
         long start = System.nanoTime();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -202,11 +204,7 @@ public final class SoakBench {
                 threads.execute(() -> {
                     while (System.nanoTime() - start < BURST.toNanos()) {
                         try {
-                            crowd.getDatabase("soak")
-                                    .getCollection("accounts")
-                                    .countDocuments(
-                                            Document.parse("{note: {$regex: 'x.*y'}}"),
-                                            new CountOptions().maxTime(2, TimeUnit.SECONDS));
+                            scan();
                         } catch (MongoExecutionTimeoutException _) {
                             timeouts.incrementAndGet();
                         } catch (MongoException e) {
@@ -219,6 +217,13 @@ public final class SoakBench {
         if (timeouts.get() == 0) {
             throw new IOException("The burst did not overload the cluster");
         }
+    }
+
+    private void scan() {
+        crowd.getDatabase("soak")
+                .getCollection("accounts")
+                .countDocuments(
+                        Document.parse("{note: {$regex: 'x.y'}}"), new CountOptions().maxTime(2, TimeUnit.SECONDS));
     }
 
     private void undo(List<String> selection) throws IOException {
