@@ -44,6 +44,7 @@ when { create: "series", timeseries: { timeField: "t" } }
 then { ok: 1 }
 when { collMod: "series", expireAfterSeconds: 1000000000, timeseries: { granularity: "minutes" } }
 then { ok: 1 }
+differs Administrative commands that MongoDB rejects
 when { listCollections: 1, filter: { name: "series", "options.expireAfterSeconds": 1000000000, "options.timeseries.granularity": "minutes" }, nameOnly: true }
 docs
   { name: "series", type: "timeseries" }

@@ -110,6 +110,7 @@ fails Location7406103
 differs Lenient aggregation arguments
 when { aggregate: "measured", pipeline: [{ $out: { db: "spec_stage_out", coll: "series", timeseries: { timeField: "at" } } }], cursor: {} }
 docs
+differs Administrative commands that MongoDB rejects
 when { listCollections: 1, filter: { name: "series", "options.timeseries.metaField": "s", "options.timeseries.granularity": "hours" }, nameOnly: true }
 docs
   { name: "series", type: "timeseries" }
