@@ -67,6 +67,9 @@ final class ResourceSampler {
                     name,
                     Directories.list(server.proc("task"), ".*").size());
             if (!server.equals(cluster.router())) {
+                // The cache includes the write buffers. Resident memory grows until they are full, which takes a config
+                // server longer than a run.
+                report.add(second, "cache MB", name, server.rocksdb("blockCacheBytes") >> 20);
                 report.add(second, "disk MB", name, server.diskBytes() >> 20);
                 // The oplog grows until it reaches its default size, which takes longer than a run.
                 report.add(second, "oplog MB", name, oplogBytes(server) >> 20);
