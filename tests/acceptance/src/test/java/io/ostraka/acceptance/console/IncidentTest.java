@@ -23,6 +23,7 @@ import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
 
 /** Stages incidents, and runs the printed commands in mongosh. */
@@ -34,10 +35,14 @@ class IncidentTest {
 
     @BeforeAll
     static void start() throws IOException {
-        Clients.assumePresent();
         console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(2).withAuthentication("secret"));
         uri = console.cluster.connectionString(0);
         console.admin.run("{createUser: 'clerk', pwd: 'secret', roles: ['readWriteAnyDatabase', 'backup']}");
+    }
+
+    @BeforeEach
+    void requireMongosh() {
+        Clients.assumePresent();
     }
 
     @AfterAll
