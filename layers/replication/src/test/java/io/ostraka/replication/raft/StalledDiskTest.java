@@ -13,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Consumer;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
@@ -70,6 +71,13 @@ class StalledDiskTest extends RaftFixture {
         assertThat(all).allMatch(node -> node.group.elections().term() == term.term());
     }
 
+    /** Slows the leader's disk last. Otherwise it could trail on an entry that is still in flight, and rightly step down. */
+    private void slowLeaderAnd(List<Node> others, Consumer<EmulatedDisk> fault) throws InterruptedException {
+        others.forEach(node -> fault.accept(disks.get(node)));
+        until(leader.group.log()::isIdle);
+        fault.accept(disks.get(leader));
+    }
+
     /** Waits for the heartbeats of twice the time after which a stalled leader steps down. */
     private void outlastAStall() throws InterruptedException {
         AtomicInteger heartbeats = new AtomicInteger();
@@ -109,7 +117,7 @@ class StalledDiskTest extends RaftFixture {
 
     @Test
     void disksThatAllStallCauseNoElection() throws Exception {
-        disks.values().forEach(EmulatedDisk::stall);
+        slowLeaderAnd(followers, EmulatedDisk::stall);
         var outcome = propose("slow");
         outlastAStall();
         until(() -> all.stream().allMatch(node -> node.group.isDiskStalled()));
@@ -121,8 +129,7 @@ class StalledDiskTest extends RaftFixture {
 
     @Test
     void aLeaderStaysIfNoMajorityCouldReplaceIt() throws Exception {
-        disks.get(leader).stall();
-        disks.get(followers.getLast()).stall();
+        slowLeaderAnd(List.of(followers.getLast()), EmulatedDisk::stall);
         var outcome = propose("slow");
         outlastAStall();
         disks.get(leader).resume();
@@ -131,7 +138,7 @@ class StalledDiskTest extends RaftFixture {
 
     @Test
     void disksThatAreAllSlowerThanAStallCauseNoElection() throws Exception {
-        disks.values().forEach(disk -> disk.delaySyncs((StallDetector.STALL_SAMPLES + 4) * times.heartbeat()));
+        slowLeaderAnd(followers, disk -> disk.delaySyncs((StallDetector.STALL_SAMPLES + 4) * times.heartbeat()));
         var _ = propose("first");
         until(() -> disks.get(leader).waitingSyncs() > 0);
         var _ = propose("second");
