@@ -48,7 +48,6 @@ import io.ostraka.router.command.SessionKills;
 import io.ostraka.router.command.TransactionsOnCluster;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.OtherRouters;
-import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.monitor.KeyRemedies;
 import io.ostraka.router.monitor.MonitorCommands;
@@ -83,7 +82,6 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
 /** A router: serves clients on the acceptors it is given until it is closed. */
@@ -220,7 +218,7 @@ public final class Router implements AutoCloseable {
                                         WriteConcernGate.wrap(
                                                 FixedVariables.wrap(commands, services),
                                                 new ShardWriteConcern(services)),
-                                        this::snapshotTime)))
+                                        services.gather().times()::nextAfterClient)))
                         .elsewhere(OF_MEMBERS),
                 access,
                 time,
@@ -279,13 +277,6 @@ public final class Router implements AutoCloseable {
             resources.tick();
         });
         analyzer.start(tasks);
-    }
-
-    private BsonTimestamp snapshotTime(Operation operation) {
-        ReadTimes times = services.gather().times();
-        var _ = times.afterClient(operation);
-        var _ = services.shards().known(operation); // Loads the time encoding.
-        return times.next();
     }
 
     private CommonCommands.Parts common(Parts parts, Operations operations, SessionTerminator sessions) {

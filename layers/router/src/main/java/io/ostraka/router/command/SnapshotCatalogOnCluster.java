@@ -57,8 +57,11 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
     public RawDocument run(SnapshotCatalogRequest request, Operation operation) {
         ReadTimes times = services.gather().times();
         times.checkReadConcern(operation); // The members trust the time.
-        Reader reader = new Reader(
-                services, request.database(), SnapshotTime.of(operation).orElseGet(times::next), operation);
+        // Undo takes the time of a listing as the present.
+        boolean listing = request.collection().isEmpty() && request.uuid().isEmpty();
+        BsonTimestamp time = SnapshotTime.of(operation)
+                .orElseGet(() -> listing ? times.nextAfterAllWrites(operation) : times.nextAfterClient(operation));
+        Reader reader = new Reader(services, request.database(), time, operation);
         if (request.uuid().isPresent()) {
             return new RawBuilder()
                     .put(
@@ -86,7 +89,6 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
                     uuids.put(namespace.collection(), collection.getBinary("uuid"));
                 }
             }
-            var _ = services.shards().known(operation); // Loads the time encoding.
             RawBuilder reply = new RawBuilder();
             backupIdentity().ifPresent(identity -> reply.put("backupIdentity", identity));
             return reply.put("uuids", uuids)
@@ -99,7 +101,7 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
                                     .getObjectId("clusterId")
                                     .getValue()
                                     .toHexString())
-                    .put("signedIncrements", services.shards().timeEncoding() == TimeEncoding.SIGNED)
+                    .put("signedIncrements", services.shards().timeEncoding(operation) == TimeEncoding.SIGNED)
                     .build();
         }
 

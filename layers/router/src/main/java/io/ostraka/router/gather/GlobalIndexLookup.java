@@ -115,7 +115,7 @@ final class GlobalIndexLookup {
         if (requests.size() > 1 && !hasSnapshot(time) && !owners.containsAll(candidates)) {
             // Only a common snapshot finds a document whose entry an update is moving between these shards.
             // The replies above have advanced this router's time past every acknowledged write.
-            if (!readOwners(entries, ReadTimes.at(gather.times().next(), requests), owners)) {
+            if (!readOwners(entries, ReadTimes.at(gather.times().next(operation), requests), owners)) {
                 return candidates;
             }
         }

@@ -10,6 +10,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.TimeEncoding;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
@@ -48,8 +49,25 @@ public final class ReadTimes {
     }
 
     /** Returns a time later than any that this router has seen or returned, and no earlier than its wall clock. */
-    public synchronized BsonTimestamp next() {
-        BsonTimestamp wall = shards.timeEncoding().first(clock.wallMillis());
+    public BsonTimestamp next(Operation operation) {
+        return next(shards.timeEncoding(operation));
+    }
+
+    /** Returns a new time that is also later than the client's writes through other routers. */
+    public BsonTimestamp nextAfterClient(Operation operation) {
+        var _ = afterClient(operation);
+        return next(operation);
+    }
+
+    /** Returns a new time that is later than the writes of every replica set that replies, even if a clock is ahead. */
+    public BsonTimestamp nextAfterAllWrites(Operation operation) {
+        TimeEncoding encoding = shards.timeEncoding(operation);
+        fetchClusterTime();
+        return next(encoding);
+    }
+
+    private synchronized BsonTimestamp next(TimeEncoding encoding) {
+        BsonTimestamp wall = encoding.first(clock.wallMillis());
         BsonTimestamp logical = new BsonTimestamp(time.clusterTime().getValue() + 1);
         BsonTimestamp next = wall.compareTo(logical) > 0 ? wall : logical;
         time.heard(next, true);
@@ -66,13 +84,13 @@ public final class ReadTimes {
     public BsonTimestamp streamStart(BsonTimestamp seen, Optional<Set<ShardId>> read, Operation operation) {
         long arrivalMillis =
                 clock.wallMillis() - TimeUnit.NANOSECONDS.toMillis(clock.nanos() - operation.startedNanos());
-        var _ = shards.known(operation); // Loads the time encoding.
-        long first = shards.timeEncoding().first(arrivalMillis).getValue();
+        TimeEncoding encoding = shards.timeEncoding(operation);
+        long first = encoding.first(arrivalMillis).getValue();
         BsonTimestamp arrival = first == 0 ? seen : Collections.max(List.of(seen, new BsonTimestamp(first - 1)));
         time.heard(arrival, true);
         fetchClusterTime(read);
         BsonTimestamp latest = time.clusterTime();
-        return latest.compareTo(shards.timeEncoding().last(clock.wallMillis())) > 0 ? latest : arrival;
+        return latest.compareTo(encoding.last(clock.wallMillis())) > 0 ? latest : arrival;
     }
 
     /** Rejects a read concern with a future time, which the shards would trust and advance their clocks to. */
@@ -154,7 +172,8 @@ public final class ReadTimes {
         }
         checkReadConcern(operation);
         // A secondary would have to wait for a new write to reach the current time.
-        return Optional.of(readsPrimary(operation) ? next() : Collections.max(List.of(after, time.operationTime())));
+        return Optional.of(
+                readsPrimary(operation) ? next(operation) : Collections.max(List.of(after, time.operationTime())));
     }
 
     public static boolean readsPrimary(Operation operation) {

@@ -94,7 +94,7 @@ public final class ScatterGather {
     private List<ShardAnswer> askInTransaction(
             String database, List<ShardRequest> asked, ShardAdmission.Places places, Operation operation) {
         RoutedTransaction transaction = transactions.get(operation);
-        transaction.chooseTime(asked.size(), times::next);
+        transaction.chooseTime(asked.size(), () -> times.next(operation));
         List<ShardRequest> statements = asked.stream()
                 .map(request -> new ShardRequest(
                         request.shard(),

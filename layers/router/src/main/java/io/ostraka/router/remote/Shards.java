@@ -41,7 +41,6 @@ public final class Shards {
 
     private volatile long chunkBytes;
     private volatile int dataFormat = DataFormat.FIRST;
-    private volatile TimeEncoding timeEncoding = TimeEncoding.UNSIGNED;
     private volatile BsonTimestamp topologyTime = new BsonTimestamp();
 
     public Shards(ClusterClient client, ConfigServers config) {
@@ -85,9 +84,12 @@ public final class Shards {
         return List.copyOf((now.isEmpty() ? refreshFromAnyMember(operation) : now).keySet());
     }
 
-    /** Returns the encoding of the config servers, which change it after every shard has. It is loaded with the shards. */
-    public TimeEncoding timeEncoding() {
-        return timeEncoding;
+    /** Returns the encoding of the config servers, which change it after every shard has. It loads the shards if none is cached. */
+    public TimeEncoding timeEncoding(Operation operation) {
+        if (known.isEmpty()) {
+            refreshFromAnyMember(operation);
+        }
+        return TimeEncoding.ofFormat(dataFormat);
     }
 
     /** Returns the data format of the config servers, which change it last. It asks them unless the known one allows {@code needed}. */
@@ -170,7 +172,6 @@ public final class Shards {
         }
         dataFormat = reply.getInt32(GetShardsRequest.DATA_FORMAT, new BsonInt32(DataFormat.FIRST))
                 .getValue();
-        timeEncoding = TimeEncoding.ofFormat(dataFormat);
         known = java.util.Collections.unmodifiableMap(now);
         loadedAt = time;
         topologyTime = reply.getTimestamp(GetShardsRequest.TOPOLOGY_TIME, topologyTime);

@@ -66,6 +66,10 @@ final class SkewedCluster implements AutoCloseable {
         return clients.get(name);
     }
 
+    String routerUri(int router) {
+        return "mongodb://" + routers.get(router).address();
+    }
+
     void skew(String name, Duration ahead) {
         skews.put(name, ahead);
     }
