@@ -9,9 +9,11 @@ import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.PriorityQueue;
+import java.util.Queue;
 import java.util.Random;
 import java.util.WeakHashMap;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentLinkedQueue;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicLong;
@@ -58,13 +60,18 @@ final class Scheduler implements Executor, Clock {
     private final Map<Runnable, Long> startOrder = new WeakHashMap<>();
 
     private long started;
+
+    /** Only the scheduler's thread uses it. With a lock, that thread could wait behind a virtual thread that it must run. */
     private final PriorityQueue<Timer> timers = new PriorityQueue<>();
+
+    private final Queue<Timer> newTimers = new ConcurrentLinkedQueue<>();
+
     /** Read and written by one thread at a time; which, changes. */
     private final AtomicLong nanos = new AtomicLong(1);
 
     private final AtomicReference<RuntimeException> failure = new AtomicReference<>();
 
-    private long numbers;
+    private final AtomicLong numbers = new AtomicLong();
     private long steps;
 
     /** Made by the thread that runs it. */
@@ -138,10 +145,10 @@ final class Scheduler implements Executor, Clock {
             next.run();
             return;
         }
-        Timer timer;
-        synchronized (timers) {
-            timer = timers.poll();
+        for (Timer added = newTimers.poll(); added != null; added = newTimers.poll()) {
+            timers.add(added);
         }
+        Timer timer = timers.poll();
         if (timer == null) {
             awaitOutside();
         } else if (!timer.cancelled) {
@@ -197,11 +204,8 @@ final class Scheduler implements Executor, Clock {
             finish(future);
             return true;
         }
-        Timer timer;
-        synchronized (timers) {
-            timer = new Timer(at, numbers++);
-            timers.add(timer);
-        }
+        Timer timer = new Timer(at, numbers.getAndIncrement());
+        newTimers.add(timer);
         finish(CompletableFuture.anyOf(future, timer.over));
         timer.cancelled = true;
         return future.isDone();
