@@ -5,11 +5,13 @@ import io.ostraka.core.memory.HeapShare;
 import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.files.NativeLibrary;
 import java.lang.management.ManagementFactory;
+import java.nio.file.Path;
 import java.util.Arrays;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.function.Function;
 import org.rocksdb.BloomFilter;
 import org.rocksdb.Cache;
 import org.rocksdb.HyperClockCache;
@@ -24,7 +26,7 @@ public final class StorageResources implements AutoCloseable {
 
     private final StorageLimits limits;
     private final int maxOpenFiles;
-    private final long ballastBytes;
+    private final Function<Path, Ballast> ballasts;
     private final boolean synced;
     private final Cache cache;
     private final Optional<RateLimiter> rateLimiter;
@@ -36,9 +38,10 @@ public final class StorageResources implements AutoCloseable {
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
 
-    private StorageResources(StorageLimits limits, int processors, int members, long ballastBytes, boolean synced) {
+    private StorageResources(
+            StorageLimits limits, int processors, int members, Function<Path, Ballast> ballasts, boolean synced) {
         this.synced = synced;
-        this.ballastBytes = ballastBytes;
+        this.ballasts = ballasts;
         this.limits = limits;
         maxOpenFiles = openFilesPerStore(members);
         // RocksDB chooses the size of the hash table and the number of partitions.
@@ -63,30 +66,39 @@ public final class StorageResources implements AutoCloseable {
 
     /** Opens the resources of a process that runs several members. */
     public static StorageResources open(StorageLimits limits, int members) {
-        return open(limits, members, 0, true);
+        return open(limits, members, Ballast::none, true);
     }
 
     /** Opens the resources of members whose data is deleted when the process ends. Their writes are not synced. */
     public static StorageResources openUnsynced(StorageLimits limits, int members) {
-        return open(limits, members, 0, false);
+        return open(limits, members, Ballast::none, false);
     }
 
     /** Opens the resources of a server process with one member, which keeps a {@link Ballast}. */
     public static StorageResources openWithBallast(StorageLimits limits) {
-        return open(limits, 1, Ballast.STANDARD_BYTES, true);
+        return open(limits, 1, Ballast::standard, true);
     }
 
-    private static StorageResources open(StorageLimits limits, int members, long ballastBytes, boolean synced) {
+    /** Opens the resources of a host, whose members come and go. They share one {@link Ballast} in {@code directory}. */
+    public static StorageResources openForHost(StorageLimits limits, Path directory) {
+        Ballast shared = Ballast.standard(directory);
+        shared.releaseIfFull();
+        return open(limits, 1, _ -> shared, true);
+    }
+
+    private static StorageResources open(
+            StorageLimits limits, int members, Function<Path, Ballast> ballasts, boolean synced) {
         NativeLibrary.load();
-        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballastBytes, synced);
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballasts, synced);
     }
 
     boolean syncsWrites() {
         return synced;
     }
 
-    public long ballastBytes() {
-        return ballastBytes;
+    /** Returns the ballast that protects the member with this data directory. */
+    public Ballast ballast(Path dataDirectory) {
+        return ballasts.apply(dataDirectory);
     }
 
     /** Leaves three quarters of the process's file descriptors to connections. */

@@ -271,7 +271,7 @@ public final class Member implements AutoCloseable {
     }
 
     private static Ballast ballast(MemberSettings settings) {
-        return new Ballast(settings.folder(), settings.resources().ballastBytes());
+        return settings.resources().ballast(settings.folder());
     }
 
     private List<RawDocument> shownConfig() {

@@ -7,6 +7,7 @@ import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Random;
+import java.util.concurrent.locks.ReentrantLock;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -26,15 +27,33 @@ public record Ballast(Path directory, long bytes) {
     private static final Logger LOG = LoggerFactory.getLogger(Ballast.class);
     private static final int BLOCK_BYTES = 1 << 20;
 
+    /** The members of a host share one file, which only one of them may write at a time. */
+    private static final ReentrantLock WRITING = new ReentrantLock();
+
+    public static Ballast standard(Path directory) {
+        return new Ballast(directory, STANDARD_BYTES);
+    }
+
+    public static Ballast none(Path directory) {
+        return new Ballast(directory, 0);
+    }
+
     Path file() {
         return directory.resolve("ostraka.ballast");
     }
 
-    /** Writes the file unless it is complete. A failure leaves no file behind. */
+    /** Writes the file unless it is complete or being written. A failure leaves no file behind. */
     void create() throws IOException {
-        if (file().toFile().length() >= bytes) {
-            return;
+        if (file().toFile().length() < bytes && WRITING.tryLock()) {
+            try {
+                write();
+            } finally {
+                WRITING.unlock();
+            }
         }
+    }
+
+    private void write() throws IOException {
         byte[] block = new byte[BLOCK_BYTES];
         new Random(0).nextBytes(block); // A compressing file system would store no zeros.
         try (OutputStream out = Files.newOutputStream(file())) {
