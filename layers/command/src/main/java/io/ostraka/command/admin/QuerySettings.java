@@ -10,7 +10,10 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Permit;
 import io.ostraka.core.operation.RequestShape;
+import io.ostraka.core.operation.VisibleFields;
+import io.ostraka.core.placement.Namespace;
 import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -45,6 +48,8 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
 
     /** The setting that rejects a shape only for one user and application. It is stored as a list. */
     public static final String REJECT_FROM = "rejectFrom";
+
+    private static final String VISIBLE_FIELDS = "visibleFields";
 
     /** Removes an entry from {@link #REJECT_FROM}. */
     public static final String ACCEPT_FROM = "acceptFrom";
@@ -306,6 +311,26 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
         return Optional.ofNullable(own)
                 .filter(RawCursor::isDocument)
                 .map(each -> each.document().toBson());
+    }
+
+    /** Returns the settings that a router sends to shards: those of the request, and the fields that its views show. */
+    public static Optional<BsonDocument> forShards(RawDocument request, Permit permit) {
+        BsonDocument visible = new BsonDocument();
+        permit.visibleFields().forEach((collection, fields) -> visible.put(collection.toString(), fields.toBson()));
+        return visible.isEmpty()
+                ? carriedBy(request)
+                : Optional.of(carriedBy(request)
+                        .map(BsonDocument::clone)
+                        .orElseGet(BsonDocument::new)
+                        .append(VISIBLE_FIELDS, visible));
+    }
+
+    /** Reads the visible fields that {@link #forShards} added. */
+    public static Map<Namespace, VisibleFields> visibleFields(BsonDocument settings) {
+        Map<Namespace, VisibleFields> all = new LinkedHashMap<>();
+        settings.getDocument(VISIBLE_FIELDS, new BsonDocument())
+                .forEach((name, fields) -> all.put(Namespace.parse(name), VisibleFields.parse(fields.asDocument())));
+        return all;
     }
 
     /** The indexes that a request's settings allow, by collection. */

@@ -3,6 +3,8 @@ package io.ostraka.core.operation;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
 import java.util.List;
+import java.util.Map;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -60,6 +62,14 @@ public interface Permit {
      */
     default void protectView(
             Namespace view, Namespace source, List<Namespace> joined, boolean removesFields, boolean quotesValues) {}
+
+    /** Records the fields of a collection that a view shows, if the user cannot read that collection. */
+    default void protectOrder(Namespace collection, Supplier<VisibleFields> visible) {}
+
+    /** Returns the collections of which the views that the request has entered so far hide fields. */
+    default Map<Namespace, VisibleFields> visibleFields() {
+        return Map.of();
+    }
 
     /** Whether the user has the {@code bypassWriteBlockingMode} action. */
     boolean mayBypassWriteBlock();

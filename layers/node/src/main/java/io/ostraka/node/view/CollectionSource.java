@@ -12,8 +12,11 @@ import io.ostraka.node.layout.DocumentScan;
 import io.ostraka.query.execute.Source;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
+import io.ostraka.query.pipeline.NeutralOrder;
 import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.PlannedIndex;
+import io.ostraka.query.run.RunContext;
 import io.ostraka.storage.RecordStore;
 import io.ostraka.storage.Rows;
 import io.ostraka.storage.SeriesCursor;
@@ -23,6 +26,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import org.bson.BsonMaxKey;
 import org.bson.BsonMinKey;
@@ -257,8 +261,30 @@ public final class CollectionSource implements TailedSource {
         return new SeriesCursor(snapshot.store(), collection.ident());
     }
 
-    /** Splits a pipeline into the query on a collection and the stages that follow it. */
-    public static Pipeline.Pushdown pushdown(Pipeline pipeline, Optional<ReadableCollection> collection) {
+    /**
+     * Splits a pipeline into the query on a collection and the stages that follow it. Adds a sort if the query's plan would show
+     * the order of a field that a view hides.
+     *
+     * @param query converts the pushed stages
+     */
+    public static Pipeline.Pushdown pushdown(
+            Pipeline pipeline,
+            Snapshot snapshot,
+            Optional<ReadableCollection> collection,
+            RunContext context,
+            Function<Pipeline.Pushdown, FindQuery> query) {
+        Pipeline.Pushdown plain = pushdown(pipeline, collection);
+        return collection
+                .flatMap(stored -> context.indexes().visibleFieldsOf(stored.namespace()))
+                .filter(_ -> !pipeline.hasOwnDocuments()
+                        && pipeline.search().isEmpty()
+                        && Selection.of(query.apply(plain), context)
+                                .needsNeutralOrder(snapshot, collection.orElseThrow()))
+                .map(visible -> pushdown(NeutralOrder.impose(pipeline, visible), collection))
+                .orElse(plain);
+    }
+
+    private static Pipeline.Pushdown pushdown(Pipeline pipeline, Optional<ReadableCollection> collection) {
         return collection.filter(ReadableCollection::isTimeSeries).isPresent()
                 ? pipeline.pushdownOnTimeSeries(definitions(collection))
                 : pipeline.pushdown(definitions(collection));

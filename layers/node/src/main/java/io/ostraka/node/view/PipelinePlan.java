@@ -27,7 +27,8 @@ public record PipelinePlan(PlanNode plan, Pipeline rest) {
         return RandomSample.draw(snapshot, collection, selection, rest)
                 .or(() -> ColumnPlanner.plan(snapshot, collection, selection, rest))
                 .or(() -> skipWithinGroups(snapshot, collection, selection, rest))
-                .or(() -> skipWithinRankedGroups(snapshot, collection, selection, rest));
+                .or(() -> skipWithinRankedGroups(snapshot, collection, selection, rest))
+                .filter(special -> selection.allowsOrderOf(special.plan, snapshot, collection));
     }
 
     /** {@code $top} and {@code $bottom} have their own order, which replaces that of the query. */

@@ -133,7 +133,8 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
 
     private PlanChoice choose(Snapshot snapshot, ReadableCollection collection, boolean useCache) {
         Optional<PipelinePlan> columns = ColumnPlanner.plan(snapshot, collection, this, NO_STAGES);
-        return columns.isPresent()
+        return columns.filter(scan -> allowsOrderOf(scan.plan(), snapshot, collection))
+                        .isPresent()
                 ? PlanChoice.only(columns.get().plan())
                 : chooseByRows(snapshot, collection, useCache);
     }
@@ -149,6 +150,20 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     }
 
     private PlanChoice chooseByRows(Snapshot snapshot, ReadableCollection collection, boolean useCache) {
+        RowPlans all = rowPlans(snapshot, collection);
+        List<PlanNode> plans = all.plans;
+        Optional<PlanOrder> order = order(collection);
+        if (order.isPresent() && order.get().isNeutral(plans.getFirst())) {
+            plans = plans.stream().filter(order.get()::isNeutral).toList();
+        }
+        PlanChoice choice = PlanChoice.of(plans, all.query, snapshot, collection, context, useCache);
+        return all.filtered ? choice.filtered() : choice;
+    }
+
+    /** @param filtered whether an index filter restricted the plans */
+    private record RowPlans(FindQuery query, List<PlanNode> plans, boolean filtered) {}
+
+    private RowPlans rowPlans(Snapshot snapshot, ReadableCollection collection) {
         FindQuery query = queryOn(collection);
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
         Optional<List<PlannedIndex>> set = set(collection, indexes);
@@ -160,8 +175,27 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                 mayAvoidFetching() && snapshot.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                 context.limits(),
                 new CollectionProbe(snapshot, collection, context));
-        PlanChoice choice = PlanChoice.of(indexed(plans, collection), query, snapshot, collection, context, useCache);
-        return allowed.isPresent() && set.isEmpty() ? choice.filtered() : choice;
+        return new RowPlans(query, indexed(plans, collection), allowed.isPresent() && set.isEmpty());
+    }
+
+    private Optional<PlanOrder> order(ReadableCollection collection) {
+        return context.indexes()
+                .visibleFieldsOf(collection.namespace())
+                .map(visible -> new PlanOrder(visible, query, collection));
+    }
+
+    /** Whether the likeliest plan shows the order of a field that a view hides, so that the pipeline must sort its rows. */
+    boolean needsNeutralOrder(Snapshot snapshot, ReadableCollection collection) {
+        return order(collection)
+                .filter(order ->
+                        !order.isNeutral(rowPlans(snapshot, collection).plans.getFirst()))
+                .isPresent();
+    }
+
+    /** Whether a plan may replace the likeliest one. Any may if the pipeline sorts the rows. */
+    boolean allowsOrderOf(PlanNode plan, Snapshot snapshot, ReadableCollection collection) {
+        return order(collection).map(order -> order.isNeutral(plan)).orElse(true)
+                || needsNeutralOrder(snapshot, collection);
     }
 
     /** Removes collection scans under {@code notablescan}, unless the query wants every document. */

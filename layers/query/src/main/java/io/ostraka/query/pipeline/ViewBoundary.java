@@ -6,6 +6,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.ParsedSize;
 import io.ostraka.core.operation.Permit;
+import io.ostraka.core.operation.VisibleFields;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.Metadata;
@@ -14,9 +16,15 @@ import io.ostraka.query.timeseries.TimeSeries;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Predicate;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.bson.BsonType;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Joins a view's stages to those of its reader, so that the reader cannot widen the view or see what it removes. */
@@ -25,6 +33,7 @@ public final class ViewBoundary {
     private static final RawDocument DROP_METADATA = RawDocument.of(new Stage.Untold().toBson());
     private static final Set<String> KEEP_ALL_FIELDS =
             Set.of("$geoNear", "$limit", "$match", "$sample", "$search", "$vectorSearch", "$skip", "$sort");
+    private static final Set<String> JOINS = Set.of("$lookup", "$graphLookup", "$unionWith");
     private static final Set<Metadata> REVEAL_FIELDS = Set.of(
             Metadata.INDEX_KEY,
             Metadata.SORT_KEY,
@@ -101,6 +110,60 @@ public final class ViewBoundary {
         joined.forEach(permit::extendTo);
         permit.protectView(
                 view, source, joined, !keepsAllFields(stages), stages.stream().anyMatch(ViewBoundary::mayQuoteValues));
+        if (permit.visibleFields().containsKey(view)) {
+            permit.protectOrder(source, () -> VisibleFields.NONE); // The view that joins this one hides fields.
+        } else if (!keepsAllFields(stages) && TimeSeries.behind(view).isEmpty()) {
+            permit.protectOrder(source, () -> visibleFields(stages));
+        }
+        if (!onlyJoins(stages)) {
+            joined.forEach(collection -> permit.protectOrder(collection, () -> VisibleFields.NONE));
+        }
+    }
+
+    /** Whether the stages, and those of their joins, show all fields of the joined documents. */
+    private static boolean onlyJoins(List<RawDocument> stages) {
+        return stages.stream().allMatch(stage -> {
+            String name = String.valueOf(stage.firstName());
+            BsonArray nested = stage.get(name) instanceof BsonDocument join && JOINS.contains(name)
+                    ? join.getArray("pipeline", new BsonArray())
+                    : new BsonArray();
+            return (KEEP_ALL_FIELDS.contains(name) || JOINS.contains(name) || name.equals("$unwind"))
+                    && onlyJoins(nested.stream()
+                            .map(each -> RawDocument.of(each.asDocument()))
+                            .toList());
+        });
+    }
+
+    private static VisibleFields visibleFields(List<RawDocument> view) {
+        List<Stage> changing = Pipeline.parse(view).stages().stream()
+                .filter(stage -> !(stage instanceof Stage.Untold || stage instanceof Stage.UnionWith))
+                .filter(stage -> !KEEP_ALL_FIELDS.contains(stage.toBson().getFirstKey()))
+                .toList();
+        Predicate<String> kept = field ->
+                changing.stream().allMatch(stage -> PathEffect.of(stage, FieldPath.of(field)) == PathEffect.UNCHANGED);
+        Set<String> named = new HashSet<>(Set.of("_id"));
+        changing.forEach(stage -> collectFields(stage.toBson(), named));
+        // No stage can name a field that contains a null character, so this one stands for all unnamed fields.
+        boolean keepsOthers = kept.test("\0");
+        named.removeIf(field -> kept.test(field) == keepsOthers);
+        return new VisibleFields(!keepsOthers, named);
+    }
+
+    /** Adds every name or string that could be a top-level field. */
+    private static void collectFields(BsonValue value, Set<String> fields) {
+        switch (value) {
+            case BsonDocument document ->
+                document.forEach((name, inner) -> {
+                    fields.add(FieldPath.of(name).first());
+                    collectFields(inner, fields);
+                });
+            case BsonArray array -> array.forEach(element -> collectFields(element, fields));
+            case BsonString text
+            when text.getValue().indexOf(0) < 0 ->
+                fields.add(
+                        FieldPath.of(text.getValue().replaceFirst("^\\$", "")).first());
+            default -> {}
+        }
     }
 
     /** Throws OptionNotSupportedOnView if the reader's collation could change the result of the view's stages. */

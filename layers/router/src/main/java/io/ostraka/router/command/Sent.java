@@ -73,7 +73,8 @@ record Sent(
 
     /** What is set for the client's query holds for the other collections it reads, too. */
     private static RawBuilder withSettings(RawBuilder command, Operation operation) {
-        QuerySettings.carriedBy(operation.request()).ifPresent(settings -> command.put(QueryRules.FIELD, settings));
+        QuerySettings.forShards(operation.request(), operation.client().permit())
+                .ifPresent(settings -> command.put(QueryRules.FIELD, settings));
         return command;
     }
 

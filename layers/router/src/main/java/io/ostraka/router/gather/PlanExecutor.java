@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -243,6 +244,12 @@ public final class PlanExecutor {
             @Override
             public boolean isAligned(RoutingTable local, RoutingTable foreign) {
                 return cache.isAligned(local, foreign);
+            }
+
+            @Override
+            public Optional<VisibleFields> visibleFieldsOf(Namespace collection) {
+                return Optional.ofNullable(
+                        operation.client().permit().visibleFields().get(collection));
             }
         });
     }

@@ -3,15 +3,18 @@ package io.ostraka.router.plan;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.filter.ExpressionFilters;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.Filters;
+import io.ostraka.query.pipeline.NeutralOrder;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.GlobalIndexBounds;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.sort.SortPattern;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.target.Target;
 import io.ostraka.router.target.Targeter;
@@ -34,6 +37,11 @@ public final class RouterPlanner {
 
         /** Whether each shard owns all documents of {@code foreign} that join its documents of {@code local}. */
         boolean isAligned(RoutingTable local, RoutingTable foreign);
+
+        /** Returns empty unless a view hides fields of the collection from the user. */
+        default Optional<VisibleFields> visibleFieldsOf(Namespace collection) {
+            return Optional.empty();
+        }
     }
 
     private final Context context;
@@ -85,7 +93,28 @@ public final class RouterPlanner {
                 : new RouterPlan.Scatter(selection);
     }
 
-    private RouterPlan planPipeline(RouterQuery.Aggregate query, ShardSelection selection) {
+    /** The order in which the shards' results are merged shows the ranges of a shard key that a view hides. */
+    private RouterQuery.Aggregate inNeutralOrder(RouterQuery.Aggregate query, ShardSelection selection) {
+        Routing routing = selection.routing();
+        return context.visibleFieldsOf(routing.namespace())
+                .filter(visible -> !selection.target().isSingle()
+                        && routing.table().isPresent()
+                        && !NeutralOrder.isNeutral(
+                                routing.table().get().key().fields(),
+                                visible,
+                                selection.filter(),
+                                SortPattern.NATURAL,
+                                routing.collation(query.collation())))
+                .map(visible -> new RouterQuery.Aggregate(
+                        NeutralOrder.impose(query.pipeline(), visible),
+                        query.stages(),
+                        query.collation(),
+                        query.pushdown()))
+                .orElse(query);
+    }
+
+    private RouterPlan planPipeline(RouterQuery.Aggregate asked, ShardSelection selection) {
+        RouterQuery.Aggregate query = inNeutralOrder(asked, selection);
         Routing routing = selection.routing();
         Pipeline pipeline = query.pipeline();
 

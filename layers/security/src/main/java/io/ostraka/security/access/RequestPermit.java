@@ -5,18 +5,23 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Permit;
+import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.security.privilege.Privileges;
 import io.ostraka.security.privilege.Resource;
 import io.ostraka.security.user.Account;
 import io.ostraka.security.user.QualifiedName;
+import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonNumber;
 import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
@@ -45,6 +50,7 @@ public final class RequestPermit implements Permit {
     private volatile boolean reachedHiddenSource;
     private volatile Optional<Resource> hinted = Optional.empty();
     private volatile boolean hidesErrors;
+    private volatile Map<Namespace, VisibleFields> visibleFields = Map.of();
 
     private final Privileges held;
     private final List<QualifiedName> roles;
@@ -149,12 +155,32 @@ public final class RequestPermit implements Permit {
         }
     }
 
-    /** Records the collection or view to which a request's {@code hint} applies, unless it selects the natural order. */
+    @Override
+    public synchronized void protectOrder(Namespace collection, Supplier<VisibleFields> visible) {
+        if (isHidden(collection) && !VisibleFields.NONE.equals(visibleFields.get(collection))) {
+            Map<Namespace, VisibleFields> all = new HashMap<>(visibleFields);
+            all.merge(collection, visible.get(), (one, other) -> one.equals(other) ? one : VisibleFields.NONE);
+            visibleFields = Map.copyOf(all);
+        }
+    }
+
+    @Override
+    public Map<Namespace, VisibleFields> visibleFields() {
+        return visibleFields;
+    }
+
+    /** Records the collection or view to which a request's {@code hint} applies, unless it selects the natural order or {@code _id}. */
     public void noteHint(String database, RawDocument request) {
         RawCursor target = request.cursor();
         BsonValue hint = request.get("hint");
-        boolean namesIndex = hint instanceof BsonString
-                || (hint instanceof BsonDocument pattern && !pattern.isEmpty() && !pattern.containsKey("$natural"));
+        boolean namesIndex =
+                (hint instanceof BsonString name && !name.getValue().equals("_id_"))
+                        || (hint instanceof BsonDocument pattern
+                                && !pattern.isEmpty()
+                                && !pattern.containsKey("$natural")
+                                && !(pattern.size() == 1
+                                        && pattern.get("_id") instanceof BsonNumber direction
+                                        && direction.doubleValue() == 1));
         if (namesIndex && target.next() && target.type() == BsonType.STRING) {
             hinted = Optional.of(Resource.ofCollection(database, target.string()));
         }
@@ -163,6 +189,7 @@ public final class RequestPermit implements Permit {
     /** Makes a {@code getMore} hide the errors that its cursor's first request would. */
     void inheritFrom(RequestPermit opener) {
         opener.withoutDocuments().forEach(this::omitDocumentsOf);
+        opener.visibleFields.forEach((collection, visible) -> protectOrder(collection, () -> visible));
         if (opener.hidesErrors) {
             hidesErrors = true;
         }

@@ -333,7 +333,12 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
                             operation),
                     context);
         }
-        Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, opened.collection());
+        Pipeline.Pushdown pushdown = CollectionSource.pushdown(
+                pipeline,
+                opened.snapshot(),
+                opened.collection(),
+                context,
+                pushed -> query(request, pushed, context.collation()));
         Selection selection = Selection.of(query(request, pushdown, context.collation()), context);
         Optional<PipelinePlan> special = opened.collection()
                 .flatMap(collection -> PipelinePlan.of(opened.snapshot(), collection, selection, pushdown.rest()));

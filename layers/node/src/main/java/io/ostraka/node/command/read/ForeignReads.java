@@ -151,8 +151,16 @@ public final class ForeignReads implements ForeignCollections {
                     opener.search(snapshot, stored, pipeline.search().get(), own, operation);
             return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own);
         }
-        Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, stored);
-        FindQuery query = new FindQuery(
+        Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, snapshot, stored, own, this::query);
+        Selection selection = Selection.of(query(pushdown), own);
+        DocumentStream documents = stored.map(entry -> selection.open(snapshot, entry))
+                .map(Execution::documents)
+                .orElseGet(() -> DocumentStream.of(List.of()));
+        return ChargedStream.ofPipeline(pushdown.rest().open(documents, own), all, let, own);
+    }
+
+    private FindQuery query(Pipeline.Pushdown pushdown) {
+        return new FindQuery(
                 pushdown.filter(),
                 pushdown.sort(),
                 Optional.empty(),
@@ -163,10 +171,5 @@ public final class ForeignReads implements ForeignCollections {
                 false,
                 context.collation(),
                 pushdown.told());
-        Selection selection = Selection.of(query, own);
-        DocumentStream documents = stored.map(entry -> selection.open(snapshot, entry))
-                .map(Execution::documents)
-                .orElseGet(() -> DocumentStream.of(List.of()));
-        return ChargedStream.ofPipeline(pushdown.rest().open(documents, own), all, let, own);
     }
 }

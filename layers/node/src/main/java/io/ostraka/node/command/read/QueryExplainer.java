@@ -133,9 +133,14 @@ public final class QueryExplainer {
                 AggregateCommand.open(reading, request, pipeline.readsOthers(), operation)) {
             Catalog current = reading.currentCatalog();
             ForeignReads.checkColocated(request, pipeline, opened.snapshot(), current, operation);
-            Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, opened.collection());
-            FindQuery query =
-                    AggregateCommand.query(request, pushdown, reading.collation(namespace, request.collation()));
+            Collation collation = reading.collation(namespace, request.collation());
+            Pipeline.Pushdown pushdown = CollectionSource.pushdown(
+                    pipeline,
+                    opened.snapshot(),
+                    opened.collection(),
+                    reading.context(operation).with(collation),
+                    pushed -> AggregateCommand.query(request, pushed, collation));
+            FindQuery query = AggregateCommand.query(request, pushdown, collation);
             if (pushdown.rest().stages().isEmpty()) {
                 BsonDocument shown = new BsonDocument("explainVersion", new BsonString("1"));
                 shown.putAll(parts(opened, namespace, query, PlanConsumer.READ, verbosity, operation));

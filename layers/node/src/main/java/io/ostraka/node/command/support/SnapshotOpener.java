@@ -20,6 +20,8 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
+import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.PlacementVersion;
@@ -51,10 +53,12 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.replicaset.ReplicaSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
+import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
@@ -500,11 +504,18 @@ public final class SnapshotOpener {
         return ruled(parts.contexts().apply(new DocumentCursor.Puller(operation)), operation);
     }
 
-    /** Applies the index restrictions of query settings. */
+    /** Applies the index restrictions of query settings and of views. */
     private static RunContext ruled(RunContext context, Operation operation) {
-        return QuerySettings.carriedBy(operation.request())
-                .map(settings -> context.with(new AllowedIndexes(QuerySettings.indexes(settings))))
-                .orElse(context);
+        Optional<BsonDocument> settings = QuerySettings.carriedBy(operation.request());
+        Permit permit = operation.client().permit();
+        if (settings.isEmpty() && permit.equals(Permit.UNRESTRICTED)) {
+            return context;
+        }
+        Optional<Map<Namespace, VisibleFields>> ofRouter =
+                settings.filter(_ -> operation.client().ofCluster()).map(QuerySettings::visibleFields);
+        return context.with(new AllowedIndexes(
+                settings.map(QuerySettings::indexes).orElse(Map.of()),
+                () -> ofRouter.orElseGet(permit::visibleFields)));
     }
 
     /** Waits until the operation's read concern is satisfied. */

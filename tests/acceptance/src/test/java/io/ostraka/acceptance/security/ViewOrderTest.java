@@ -1,0 +1,181 @@
+package io.ostraka.acceptance.security;
+
+import static io.ostraka.acceptance.security.AccessCluster.code;
+import static io.ostraka.acceptance.security.AccessCluster.createUser;
+import static io.ostraka.acceptance.security.AccessCluster.run;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import java.nio.file.Path;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Map;
+import java.util.function.IntUnaryOperator;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.bson.types.ObjectId;
+import org.junit.jupiter.api.AfterAll;
+import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.MethodSource;
+
+/** Two databases differ only in a field that their views remove, so their views must return the same sequences. */
+class ViewOrderTest {
+    private static final int ROWS = 24;
+    private static final List<String> DATABASES = List.of("a", "b");
+    private static final Map<String, IntUnaryOperator> PINS = Map.of("a", n -> n * 7 % ROWS, "b", n -> ROWS - n);
+    private static final Map<String, String> VIEWS = Map.ofEntries(
+            Map.entry("masked", "'rows', pipeline: [{$unset: 'pin'}]"),
+            Map.entry("listed", "'rows', pipeline: [{$project: {_id: 0, n: 1, tenant: 1, day: 1}}]"),
+            Map.entry("ranged", "'rows', pipeline: [{$match: {pin: {$gte: 0}}}, {$unset: 'pin'}]"),
+            Map.entry(
+                    "either",
+                    "'rows', pipeline: [{$match: {$or: [{pin: {$gt: 9}}, {n: {$gte: 0}}]}}, {$unset: 'pin'}]"),
+            Map.entry("keyed", "'byPin', pipeline: [{$unset: 'pin'}]"),
+            Map.entry("roles", "'rows', pipeline: [{$set: {pin: {$size: '$$USER_ROLES'}}}, {$unset: 'pin'}]"),
+            Map.entry("acme", "'rows', pipeline: [{$match: {tenant: 'acme'}}]"),
+            Map.entry("united", "'absent', pipeline: [{$unionWith: 'rows'}, {$unset: 'pin'}]"),
+            Map.entry("nested", "'absent', pipeline: [{$unionWith: 'inner'}, {$unset: 'pin'}]"),
+            Map.entry("sorted", "'rows', pipeline: [{$sort: {pin: 1}}, {$unset: 'pin'}]"),
+            Map.entry(
+                    "totals",
+                    "'rows', pipeline: [{$match: {pin: {$gte: 0}}}, {$group: {_id: '$n', n: {$max: '$n'}}}]"));
+
+    private static AccessCluster cluster;
+
+    record Server(String host, MongoClient reader) {}
+
+    private static final List<Server> SERVERS = new ArrayList<>();
+
+    @BeforeAll
+    static void start(@TempDir Path directory) {
+        cluster = new AccessCluster(directory, List.of("s0", "s1"));
+        for (String host : List.of(cluster.member, cluster.router)) {
+            MongoClient root = cluster.client(host, "root");
+            for (String db : DATABASES) {
+                if (host.equals(cluster.router)) {
+                    shardByPin(root, db);
+                }
+                fill(root, db);
+            }
+            createUser(root, "reader", "[{role: 'views', db: 'a'}, {role: 'views', db: 'b'}]");
+            SERVERS.add(new Server(host, cluster.client(host, "reader")));
+        }
+    }
+
+    private static void shardByPin(MongoClient root, String db) {
+        run(root, "{enableSharding: '%s', primaryShard: 's0', $db: 'admin'}".formatted(db));
+        run(root, "{shardCollection: '%s.byPin', key: {pin: 1}, $db: 'admin'}".formatted(db));
+        run(root, "{moveRange: '%s.byPin', min: {pin: 12}, toShard: 's1', $db: 'admin'}".formatted(db));
+    }
+
+    private static void fill(MongoClient root, String db) {
+        for (String name : List.of("rows", "byPin")) {
+            root.getDatabase(db)
+                    .getCollection(name)
+                    .insertMany(IntStream.range(0, ROWS)
+                            .mapToObj(n -> new Document("_id", new ObjectId("%024x".formatted(n)))
+                                    .append("n", n)
+                                    .append("tenant", "acme")
+                                    .append("day", n % 2)
+                                    .append("pin", PINS.get(db).applyAsInt(n)))
+                            .toList());
+        }
+        for (String key : List.of("{tenant: 1, pin: 1}", "{day: 1, pin: 1}", "{pin: 1}", "{n: 1}")) {
+            root.getDatabase(db).getCollection("rows").createIndex(Document.parse(key));
+        }
+        root.getDatabase(db).getCollection("byPin").createIndex(new Document("tenant", 1));
+        run(root, "{create: 'inner', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}], $db: '%s'}".formatted(db));
+        VIEWS.forEach((name, view) -> run(root, "{create: '%s', viewOn: %s, $db: '%s'}".formatted(name, view, db)));
+        List<String> privileges = VIEWS.keySet().stream()
+                .map(name -> "{resource: {db: '%s', collection: '%s'}, actions: ['find']}".formatted(db, name))
+                .toList();
+        run(root, "{createRole: 'views', privileges: %s, roles: [], $db: '%s'}".formatted(privileges, db));
+    }
+
+    @AfterAll
+    static void stop() {
+        cluster.close();
+    }
+
+    static List<Server> servers() {
+        return SERVERS;
+    }
+
+    private static List<Document> rows(Server server, String db, String command) {
+        return run(server.reader, "{%s, $db: '%s'}".formatted(command, db))
+                .get("cursor", Document.class)
+                .getList("firstBatch", Document.class);
+    }
+
+    private static List<Integer> pins(Server server, String view) {
+        return rows(server, "a", "find: '" + view + "'").stream()
+                .map(row -> PINS.get("a").applyAsInt(row.getInteger("n")))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void theOrderOfResultsDoesNotDependOnARemovedField(Server server) {
+        List<String> reads = List.of(
+                "find: 'V'",
+                "find: 'V', filter: {tenant: 'acme'}",
+                "find: 'V', filter: {tenant: 'acme'}, projection: {_id: 0, n: 1}, skip: 2, limit: 3",
+                "find: 'V', filter: {$or: [{day: 0}, {n: 3}]}",
+                "find: 'V', filter: {day: {$in: [0, 1]}}",
+                "find: 'V', sort: {day: 1}, limit: 5",
+                "find: 'V', filter: {tenant: 'acme'}, sort: {day: -1}",
+                "find: 'V', hint: {$natural: -1}",
+                "aggregate: 'V', cursor: {}, pipeline: [{$match: {tenant: 'acme'}}, {$group: {_id: 0, n: {$push: '$n'}}}]",
+                "aggregate: 'V', cursor: {}, pipeline: [{$group: {_id: '$day', n: {$first: '$n'}}}, {$sort: {_id: 1}}]",
+                "aggregate: 'acme', cursor: {}, pipeline: [{$match: {n: 0}}, {$lookup: {from: 'V', localField: 'tenant',"
+                        + " foreignField: 'tenant', as: 'all'}}, {$project: {all: 1}}]");
+        for (String view : List.of("masked", "listed", "ranged", "either", "keyed", "roles", "united", "nested")) {
+            for (String read : reads) {
+                String command = read.replace("'V'", "'" + view + "'");
+                assertThat(rows(server, "a", command))
+                        .as(command)
+                        .isNotEmpty()
+                        .isEqualTo(rows(server, "b", command))
+                        .allSatisfy(row -> assertThat(row.keySet()).isSubsetOf("_id", "n", "tenant", "day", "all"));
+            }
+            assertThat(run(server.reader, "{count: '%s', query: {tenant: 'acme'}, $db: 'a'}".formatted(view)))
+                    .containsEntry("n", ROWS);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void groupsDoNotFollowTheIndexThatFoundTheirDocuments(Server server) {
+        List<Integer> pins = pins(server, "totals");
+        assertThat(pins).hasSize(ROWS).isNotEqualTo(pins.stream().sorted().toList());
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void aViewCanSortByARemovedField(Server server) {
+        assertThat(pins(server, "sorted")).hasSize(ROWS).isSorted();
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void anIndexOfVisibleFieldsNeedsNoSort(Server server) {
+        assertThat(run(server.reader, "{explain: {find: 'masked', filter: {n: {$gt: 3}}}, $db: 'a'}")
+                        .toJson())
+                .contains("n_1")
+                .doesNotContain("SORT");
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void onlyTheIdIndexCanBeHinted(Server server) {
+        for (String hint : List.of("'_id_'", "{_id: 1}")) {
+            assertThat(rows(server, "a", "find: 'masked', hint: " + hint)).hasSize(ROWS);
+        }
+        assertThat(code(server.reader, "{find: 'masked', hint: {pin: 1}, $db: 'a'}"))
+                .isEqualTo(13);
+        assertThat(code(server.reader, "{find: 'listed', hint: '_id_', min: {_id: 1}, $db: 'a'}"))
+                .isNotZero();
+    }
+}
