@@ -8,7 +8,6 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
@@ -217,8 +216,7 @@ final class EntryWriter {
                     continue;
                 }
                 if (duplicate.isEmpty() || rejected.statement < duplicate.get().statement) {
-                    duplicate =
-                            Optional.of(new Duplicate(rejected.statement, duplicateKey(index, rejected.change.key())));
+                    duplicate = Optional.of(new Duplicate(rejected.statement, duplicateKey(index, rejected.change)));
                 }
             }
         }
@@ -229,9 +227,13 @@ final class EntryWriter {
         return IndexDefinition.parse(index.spec()).uniqueness() == IndexDefinition.Uniqueness.PREPARED;
     }
 
-    private CommandException duplicateKey(GlobalIndex index, KeyString key) {
+    private CommandException duplicateKey(GlobalIndex index, EntryChanges.Change change) {
         IndexDefinition definition = IndexDefinition.parse(index.spec());
-        CommandException error = DuplicateKeys.error(namespace, definition, key);
+        CommandException error = DuplicateKeys.error(namespace, definition, change.key());
+        // The document's own shard has accepted this _id, so MongoDB would have too. A build explains its own errors.
+        if (index.isIdIndex() && change.kind() == EntryChanges.Kind.ADD) {
+            return error.withMessage(error.getMessage() + ". Another shard has this _id. " + IdHash.optOut(namespace));
+        }
         return definition.uniqueness() != IndexDefinition.Uniqueness.NONE || definition.isId()
                 ? error
                 : ErrorCode.DUPLICATE_KEY
