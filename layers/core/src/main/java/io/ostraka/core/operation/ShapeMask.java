@@ -33,6 +33,9 @@ final class ShapeMask {
     private static final Set<String> SCRIPT_ARGUMENTS =
             Set.of("lang", "body", "init", "accumulate", "merge", "finalize");
 
+    private static final Set<String> SEARCH_STAGE_NAMES = Set.of("index", "sort");
+    private static final Set<String> SEARCH_OPERATOR_NAMES = Set.of("path", "defaultPath");
+
     private ShapeMask() {}
 
     /** Masks a field of a command or of a stage that takes options. */
@@ -72,7 +75,7 @@ final class ShapeMask {
             case "$facet" -> children(stage, ShapeMask::pipeline);
             case "$addFields", "$set", "$group" -> children(stage, ShapeMask::expression);
             case "$replaceWith", "$redact", "$sortByCount" -> expression(stage);
-            case "$search", "$searchMeta" -> search(stage);
+            case "$search", "$searchMeta" -> search(stage, SEARCH_STAGE_NAMES);
             case "$sort", "$unset", "$out" -> stage.value();
             // The variables of a stage are expressions over the document, unlike those of a command.
             default ->
@@ -116,13 +119,16 @@ final class ShapeMask {
                 : NAMING_ARGUMENTS.getOrDefault(argument, Set.of()).contains(operator);
     }
 
-    private static BsonValue search(RawCursor value) {
+    private static BsonValue search(RawCursor value, Set<String> names) {
         if (!value.isDocument() && !(value.isArray() && isListOfDocuments(value))) {
             return type(value);
         }
         return children(value, child -> switch (child.name()) {
-            case "index", "path", "defaultPath", "sort" -> child.value();
-            default -> search(child);
+            // The fields of these have the user's names, which can equal those of options.
+            case "value", "query", "like", "origin", "geometry", "boundaries", "gt", "gte", "lt", "lte" ->
+                filter(child);
+            case "facets" -> children(child, facet -> search(facet, SEARCH_OPERATOR_NAMES));
+            default -> names.contains(child.name()) ? child.value() : search(child, SEARCH_OPERATOR_NAMES);
         });
     }
 

@@ -56,6 +56,9 @@ class RequestShapeTest {
                 "{$facet: {a: [{$sample: {size: @}}]}}",
                 "{$geoNear: {near: {type: 'Point', coordinates: [@, 1]}, query: {a: @}, distanceField: 'd'}}",
                 "{$search: {compound: {must: [{equals: {path: 'a', value: @}}]}}}",
+                "{$search: {equals: {path: 'a', value: {path: @, index: @}}}}",
+                "{$search: {moreLikeThis: {like: [{path: @, sort: @}]}}}",
+                "{$searchMeta: {facet: {facets: {path: {path: 'a', boundaries: [@]}, index: {default: @}}}}}",
                 "{$vectorSearch: {path: 'v', queryVector: [@], filter: {a: @}}}",
                 "{$documents: [{a: @}]}",
                 "{$changeStream: {resumeAfter: {_data: @}}}"
