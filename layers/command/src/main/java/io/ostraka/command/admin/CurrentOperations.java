@@ -130,6 +130,8 @@ public final class CurrentOperations {
                 .put("command", OperationDescription.command(operation))
                 .elements(OperationDescription.work(operation));
         OperationStats examined = operation.examined();
+        OperationDescription.unreportedShapeHash(operation)
+                .ifPresent(hash -> row.put(OperationDescription.FILTER_SHAPE_HASH, hash));
         examined.cursor()
                 .ifPresent(cursor -> row.openDocument("cursor")
                         .put("cursorId", cursor.id())

@@ -57,7 +57,13 @@ public final class Overload implements Health.Diagnosis {
 
     /** What the requests of one shape have in common. */
     private record Requests(
-            Client client, String namespace, String command, String shape, Optional<String> hash, String plan) {
+            Client client,
+            String namespace,
+            String command,
+            String shape,
+            Optional<String> hash,
+            Optional<String> filterHash,
+            String plan) {
         static Requests of(Operation operation) {
             RawDocument request = operation
                     .examined()
@@ -74,6 +80,7 @@ public final class Overload implements Health.Diagnosis {
                             .map(shape -> shape.text(MAX_SHAPE_LENGTH))
                             .orElse(""),
                     operation.examined().shapeHash(),
+                    OperationDescription.unreportedShapeHash(operation),
                     operation.examined().plan());
         }
     }
@@ -194,7 +201,7 @@ public final class Overload implements Health.Diagnosis {
             return new Health.Cause(
                     title,
                     facts
-                            + " The command interrupts only this application's and user's running requests of this kind on this collection. What they have written stays. The application must also stop sending them.",
+                            + " The command interrupts only this application's and user's running requests of this shape. What they have written stays. The application must also stop sending them.",
                     kill(requests),
                     "");
         }
@@ -224,6 +231,8 @@ public final class Overload implements Health.Diagnosis {
                         .append(
                                 "planSummary",
                                 requests.plan().isEmpty() ? BsonNull.VALUE : new BsonString(requests.plan())));
+        requests.filterHash()
+                .ifPresent(hash -> filter.append(OperationDescription.FILTER_SHAPE_HASH, new BsonString(hash)));
         filter.append(
                 "appName", client.appName().<BsonValue>map(BsonString::new).orElse(BsonNull.VALUE));
         client.user().effective().ifPresent(user -> filter.append("effectiveUsers", user.toBson()));

@@ -4,11 +4,13 @@ import io.ostraka.core.bson.Counts;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.log.Advisory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.LockHolder;
 import io.ostraka.core.operation.OpenTransaction;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
+import io.ostraka.core.operation.RequestShape;
 import io.ostraka.core.operation.Waits;
 import java.time.Instant;
 import java.time.ZoneOffset;
@@ -29,6 +31,9 @@ import org.jspecify.annotations.NullMarked;
 public final class OperationDescription {
     /** Only users with the {@code inprog} action may see this field. */
     public static final String BLOCKED_BY = "blockedBy";
+
+    /** The field of {@code $currentOp} that identifies the shape of a write. */
+    public static final String FILTER_SHAPE_HASH = "filterShapeHash";
 
     private static final int SHOWN_BYTES = 8192;
     private static final DateTimeFormatter TIME = DateTimeFormatter.ofPattern(
@@ -83,6 +88,14 @@ public final class OperationDescription {
             fields.close();
         }
         return fields.build();
+    }
+
+    /** Returns the value of {@link #FILTER_SHAPE_HASH}, for an operation that has a shape but no {@code queryShapeHash}. */
+    public static Optional<String> unreportedShapeHash(Operation operation) {
+        OperationStats stats = operation.examined();
+        return stats.shapeHash().isPresent()
+                ? Optional.empty()
+                : Advisory.STATISTICS.get(() -> stats.shape().map(RequestShape::hash), Optional.empty());
     }
 
     /** Returns what a running operation is waiting for. */

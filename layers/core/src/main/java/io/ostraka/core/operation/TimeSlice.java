@@ -23,10 +23,13 @@ final class TimeSlice {
         static final int CARRIERS = Integer.getInteger("jdk.virtualThreadScheduler.parallelism", CORES);
         static final CpuSlots PLATFORM = new CpuSlots(CORES, 0, Clock.SYSTEM);
 
-        /** One carrier must stay free, and a single one must be idle between turns. A server's own JVM has enough. */
+        /**
+         * A server's own JVM has spare carriers. In another, one stays free, and the others are idle between turns. Otherwise no new
+         * thread would run while the application blocks the free one, for example by reading a pipe.
+         */
         static final CpuSlots VIRTUAL = CARRIERS > CORES
                 ? PLATFORM
-                : new CpuSlots(Math.max(1, CARRIERS - 1), CARRIERS == 1 ? 500_000 : 0, Clock.SYSTEM);
+                : new CpuSlots(Math.max(1, CARRIERS - 1), CARRIERS == 1 ? 500_000 : 100_000, Clock.SYSTEM);
 
         static final ThreadMXBean THREADS = ManagementFactory.getThreadMXBean();
 

@@ -245,6 +245,32 @@ class RemedyTest {
     }
 
     @Test
+    void scanningUpdatesAreKilledAndOtherUpdatesAreSpared() {
+        Document endless = Document.parse("{$expr: {$lt: [{$sum: {$range: ['$n', 20000]}}, 0]}}");
+        Document other = Document.parse("{_id: {$gte: 0}}").append("$and", List.of(costly(1)));
+        try (Bystander sameUser = new Bystander(() -> guilty.updateMany(other, INCREMENT));
+                Bystander otherUser = new Bystander(() -> innocent.updateMany(costly(1), INCREMENT))) {
+            List<Future<?>> crowd = Stream.<Future<?>>generate(
+                            () -> threads.start(() -> guilty.updateMany(endless, INCREMENT)))
+                    .limit(CROWD)
+                    .toList();
+            Document problem = awaitOne(() -> problems("overload"));
+            assertThat(problem.getString("detail")).contains("Their shape is {$expr: ");
+
+            run(problem.getString("command"));
+
+            await(() -> crowd.stream().allMatch(Future::isDone));
+            assertThat(crowd)
+                    .filteredOn(update -> update.state() == Future.State.FAILED)
+                    .isNotEmpty()
+                    .allSatisfy(update -> assertThat(update.exceptionNow()).hasMessageContaining("nterrupted"));
+            sameUser.awaitProgress();
+            otherUser.awaitProgress();
+            awaitEnd("overload");
+        }
+    }
+
+    @Test
     void aMissingIndexIsBuiltAndDropped() {
         try (Bystander writer = new Bystander(() -> innocent.updateOne(id(1), INCREMENT));
                 Bystander scanner =
