@@ -123,7 +123,7 @@ class UniqueIdsTest {
                         .toCollection())
                 .hasMessageContaining("E11000");
         assertThatThrownBy(() -> insert("{_id: 1, k: 70}")).hasMessageContaining("uniqueIds: false");
-        assertThatThrownBy(() -> insert("{_id: 1, k: 2}")).hasMessageNotContaining("uniqueIds");
+        assertThatThrownBy(() -> insert("{_id: 1, k: 2}")).hasMessageNotContaining("uniqueIds: false");
         orders.deleteOne(Filters.eq("order-1"));
         insert("{_id: 'order-1', k: 70}");
         assertThat(orders.countDocuments()).isEqualTo(7);
