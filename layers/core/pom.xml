@@ -7,6 +7,7 @@
   <artifactId>ostraka-core</artifactId>
   <dependencies>
     <dependency><groupId>org.mongodb</groupId><artifactId>bson</artifactId></dependency>
+    <dependency><groupId>org.mongodb</groupId><artifactId>bson-record-codec</artifactId></dependency>
     <dependency><groupId>commons-io</groupId><artifactId>commons-io</artifactId></dependency>
     <dependency><groupId>net.jqwik</groupId><artifactId>jqwik</artifactId><scope>test</scope></dependency>
     <dependency><groupId>org.slf4j</groupId><artifactId>slf4j-api</artifactId></dependency>

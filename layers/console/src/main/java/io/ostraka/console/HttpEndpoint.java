@@ -113,6 +113,13 @@ public final class HttpEndpoint implements AutoCloseable {
                             .whyNotReady()
                             .map(reason -> Response.text(503, reason))
                             .orElseGet(() -> Response.text(200, "ready"));
+                case "/health/restartable" ->
+                    first.health()
+                            .restartCheck()
+                            .map(check -> check.get()
+                                    .map(reason -> Response.text(503, reason))
+                                    .orElseGet(() -> Response.text(200, "restartable")))
+                            .orElseGet(() -> Response.text(404, "Only a host of 'ostraka start' has this check."));
                 default ->
                     logins.asUser(exchange, first.dispatcher(), (user, login) -> serve(exchange, first, user, login));
             };

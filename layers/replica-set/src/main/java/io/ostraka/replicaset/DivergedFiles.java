@@ -37,7 +37,7 @@ public final class DivergedFiles {
                         + " may hold acknowledged writes that the replica set has lost. " + Divergence.REMEDY);
     }
 
-    static boolean hasDiverged(Path directory) {
+    public static boolean hasDiverged(Path directory) {
         return Divergence.isMarked(RaftFolder.of(directory));
     }
 

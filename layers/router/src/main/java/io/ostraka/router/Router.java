@@ -302,7 +302,12 @@ public final class Router implements AutoCloseable {
                 () -> dispatcher().table(),
                 () -> dispatcher().counters(),
                 () -> Optional.ofNullable(server()),
-                sections(parts));
+                sections());
+    }
+
+    /** Tells the router where the config servers are now, as {@code set/host:port,host:port}. */
+    public void useConfigServers(String connectionString) {
+        services.config().set().moveTo(connectionString);
     }
 
     public Health health() {
@@ -322,12 +327,12 @@ public final class Router implements AutoCloseable {
         return server;
     }
 
-    private Map<String, Supplier<? extends BsonValue>> sections(Parts parts) {
+    private Map<String, Supplier<? extends BsonValue>> sections() {
         Map<String, Supplier<? extends BsonValue>> sections = new LinkedHashMap<>();
         sections.put("transactions", () -> services.gather().transactions().statistics());
         sections.put("health", health::toBson);
         sections.put("queryAnalyzers", () -> analyzer.status());
-        sections.put("sharding", () -> sharding(parts));
+        sections.put("sharding", () -> sharding());
         sections.put(
                 "shardingStatistics",
                 () -> new BsonDocument(
@@ -342,8 +347,10 @@ public final class Router implements AutoCloseable {
         return sections;
     }
 
-    private BsonDocument sharding(Parts parts) {
-        BsonDocument section = new BsonDocument("configsvrConnectionString", new BsonString(parts.config()));
+    private BsonDocument sharding() {
+        BsonDocument section = new BsonDocument(
+                "configsvrConnectionString",
+                new BsonString(services.config().set().connectionString()));
         if (services.shards().chunkBytes() > 0) {
             section.append(
                     "maxChunkSizeInBytes", new BsonInt64(services.shards().chunkBytes()));

@@ -51,11 +51,14 @@ final class AdminCommand {
     }
 
     private static ClusterClient connect(String file) {
-        SecuritySettings security = ServerSettings.parse("mongod", List.of("--config", file))
+        return connect(ServerSettings.parse("mongod", List.of("--config", file))
                 .settings()
                 .orElseThrow()
                 .security()
-                .load();
+                .load());
+    }
+
+    static ClusterClient connect(SecuritySettings security) {
         return new ClusterClient(new ClusterClient.Parts(
                 new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM, security.tls()),
                 security.key().orElse(ProcessSettings.OPEN_KEY),

@@ -21,6 +21,8 @@ public final class Main {
     private static final String HELP = """
             Usage: ostraka COMMAND [OPTION ...]
 
+              start     Start a host of a cluster: a router, and the members that the cluster gives it
+              init      Create a cluster on a host, once
               cluster   Start a complete sharded cluster in one process
               demo      Start a cluster with the web console and a sample workload
               mongod    Start a replica set member, a shard (--shardsvr) or a config server (--configsvr)
@@ -89,7 +91,8 @@ public final class Main {
             case "admin-command" -> AdminCommand.run(console, arguments); // for the Helm chart
             case "container" -> ContainerCommand.run(console, arguments); // for the mongo image
             case "junit-server" -> ControlCommand.run(console);
-            case "mongod", "mongos" -> new ServerCommand(console, command).run(arguments);
+            case "init" -> InitCommand.run(console, arguments);
+            case "mongod", "mongos", "start" -> new ServerCommand(console, command).run(arguments);
             case "version", "--version" -> {
                 console.out().println(version("ostraka"));
                 yield ExitCode.CLEAN;

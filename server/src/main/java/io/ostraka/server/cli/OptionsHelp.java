@@ -7,7 +7,8 @@ final class OptionsHelp {
     private OptionsHelp() {}
 
     static String of(String program) {
-        return "Usage: " + program + " [--flag value | --flag=value | -f FILE ...]\n\nOptions:\n"
+        return "Usage: " + (program.equals("start") ? "ostraka start --data DIR" : program)
+                + " [--flag value | --flag=value | -f FILE ...]\n\nOptions:\n"
                 + String.join(
                         "\n",
                         new OptionTable(program)

@@ -10,7 +10,11 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.node.member.FormatRaise;
 import io.ostraka.node.member.Member;
 import io.ostraka.replicaset.StandaloneMode;
+import io.ostraka.server.host.Host;
+import io.ostraka.server.host.HostDirectory;
+import io.ostraka.server.host.HostSettings;
 import io.ostraka.server.log.ServerLog;
+import io.ostraka.server.options.HostOptions;
 import io.ostraka.server.options.HttpOptions;
 import io.ostraka.server.options.SecurityOptions;
 import io.ostraka.server.options.ServerSettings;
@@ -43,7 +47,7 @@ import org.bson.BsonString;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
-/** {@code mongod} and {@code mongos}: one process, with the flags operators know. */
+/** {@code mongod}, {@code mongos} and {@code start}: one process, with the flags operators know. */
 final class ServerCommand {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     static final long STOP_SECONDS = 30;
@@ -77,7 +81,7 @@ final class ServerCommand {
             case VERSION -> {
                 console.out()
                         .println(
-                                program.equals("mongod")
+                                !program.equals("mongos")
                                         ? "db version v" + ProcessInfo.COMPATIBLE_VERSION
                                         : "mongos version v" + ProcessInfo.COMPATIBLE_VERSION);
                 console.out().println(Main.version(program));
@@ -88,7 +92,7 @@ final class ServerCommand {
                 return ExitCode.CLEAN;
             }
             case SHUTDOWN -> {
-                RunningServer.stop(parsed.settings().orElseThrow().dbpath(), console.out());
+                RunningServer.stop(lockedDirectory(parsed.settings().orElseThrow()), console.out());
                 return ExitCode.CLEAN;
             }
             case NOTHING -> {
@@ -113,7 +117,7 @@ final class ServerCommand {
         ServerLog.Rotation rotation =
                 settings.logRotate().equals("reopen") ? ServerLog.Rotation.REOPEN : ServerLog.Rotation.RENAME;
         Optional<Path> logFile =
-                settings.logpath().map(path -> Files.isDirectory(path) ? path.resolve(program + ".log") : path);
+                settings.logpath().map(path -> Files.isDirectory(path) ? path.resolve(processName() + ".log") : path);
         try (ServerLog log =
                 ServerLog.open(logFile, settings.logappend(), rotation, settings.verbosity(), console.out())) {
             LOG.atInfo()
@@ -139,7 +143,7 @@ final class ServerCommand {
             ProcessSettings process = process(settings, log, arguments);
             StartupWarnings.key(process.key());
             StartupWarnings.accessControl(process.security().authorization());
-            RunningServer.rename(program);
+            RunningServer.rename(processName());
             console.catchSignals(STOP_SECONDS);
             console.abortOnFatalErrors();
             console.onUserSignal(log::rotate);
@@ -155,8 +159,9 @@ final class ServerCommand {
                             server instanceof WithResources own ? SelfAssembly.start(own.member, assembly) : null) {
                 settings.pidfilepath().ifPresent(ServerCommand::writePid);
                 if (settings.role() != ServerSettings.Role.ROUTER) {
-                    RunningServer.register(settings.dbpath(), settings.pidfilepath());
-                    if (process.parameters().strictStandalone()) {
+                    RunningServer.register(lockedDirectory(settings), settings.pidfilepath());
+                    if (process.parameters().strictStandalone()
+                            && settings.host().isEmpty()) {
                         RunningServer.markInitialized(settings.dbpath());
                     }
                 }
@@ -176,12 +181,38 @@ final class ServerCommand {
         }
     }
 
+    private String processName() {
+        return program.equals("start") ? "ostraka" : program;
+    }
+
+    private static Path lockedDirectory(ServerSettings settings) {
+        return settings.host().isPresent() ? HostDirectory.own(settings.dbpath()) : settings.dbpath();
+    }
+
+    static HostSettings host(ProcessSettings process, ServerSettings settings) {
+        HostOptions host = settings.host().orElseThrow();
+        return new HostSettings(
+                settings.dbpath(),
+                host.address(),
+                host.join(),
+                host.locality(),
+                host.zones(),
+                host.shards(),
+                process,
+                WithResources.storage(settings),
+                settings.oplog(),
+                WithResources.orphanDelay(settings));
+    }
+
     /** Why it does not start stands in the log too: there operators look, and programs that would try another port. */
     private static AutoCloseable start(ProcessSettings process, ServerSettings settings, Consumer<Member> dataCheck) {
         try {
-            return settings.role() == ServerSettings.Role.ROUTER
-                    ? RouterProcess.start(process, settings.configdb().orElseThrow(), spillDirectory())
-                    : new WithResources(process, settings, dataCheck);
+            return switch (settings.role()) {
+                case ROUTER ->
+                    RouterProcess.start(process, settings.configdb().orElseThrow(), spillDirectory(), List.of());
+                case HOST -> Host.start(host(process, settings));
+                case ALONE, SHARD, CONFIG -> new WithResources(process, settings, dataCheck);
+            };
         } catch (StartRefused refused) {
             if (refused.isPortInUse()) {
                 LOG.atError()
@@ -199,7 +230,7 @@ final class ServerCommand {
     }
 
     ProcessSettings process(ServerSettings settings, ServerLog log, List<String> arguments) {
-        List<String> shown = new ArrayList<>(List.of(program));
+        List<String> shown = new ArrayList<>(program.equals("start") ? List.of("ostraka", program) : List.of(program));
         shown.addAll(SecurityOptions.redact(arguments));
         SecuritySettings security = settings.security().load();
         ProcessHooks hooks = new ProcessHooks() {
@@ -242,7 +273,8 @@ final class ServerCommand {
                 StartParameters.of(settings.parameters()),
                 Clock.SYSTEM,
                 Ids.system(),
-                security);
+                security,
+                Optional.empty());
     }
 
     static MemberProcess startMember(ProcessSettings process, ServerSettings settings, StorageResources resources) {
@@ -276,13 +308,7 @@ final class ServerCommand {
                 throw new StartRefused("The data directory " + settings.dbpath()
                         + " does not exist. Create it, or specify another with --dbpath.");
             }
-            resources = StorageResources.openWithBallast(limits(settings)
-                    .withVerification(
-                            number(settings, "startupVerificationMegabytes", StorageLimits.DEFAULT.verifyBytes() >> 20)
-                                    << 20)
-                    .withDiskReserve(
-                            number(settings, MemberProcess.DISK_RESERVE, StorageLimits.DEFAULT.diskReserveBytes() >> 20)
-                                    << 20));
+            resources = StorageResources.openWithBallast(storage(settings));
             try {
                 member = startMember(process, settings, resources, dataCheck);
             } catch (RuntimeException e) {
@@ -299,7 +325,7 @@ final class ServerCommand {
             return switch (role) {
                 case CONFIG -> MemberProcess.Kind.CONFIG;
                 case SHARD -> MemberProcess.Kind.SHARD;
-                case ALONE, ROUTER -> MemberProcess.Kind.ALONE;
+                case ALONE, ROUTER, HOST -> MemberProcess.Kind.ALONE;
             };
         }
 
@@ -308,6 +334,16 @@ final class ServerCommand {
             return parameter(settings, name).orElse("-1").equals("-1")
                     ? MemberProcess.Settings.DEFAULT_ORPHAN_DELAY
                     : number(settings, name, 0) * 1_000;
+        }
+
+        private static StorageLimits storage(ServerSettings settings) {
+            return limits(settings)
+                    .withVerification(
+                            number(settings, "startupVerificationMegabytes", StorageLimits.DEFAULT.verifyBytes() >> 20)
+                                    << 20)
+                    .withDiskReserve(
+                            number(settings, MemberProcess.DISK_RESERVE, StorageLimits.DEFAULT.diskReserveBytes() >> 20)
+                                    << 20);
         }
 
         private static StorageLimits limits(ServerSettings settings) {
@@ -372,6 +408,9 @@ final class ServerCommand {
     }
 
     private static HttpEndpoint startHttp(HttpOptions options, SecuritySettings security, AutoCloseable server) {
+        if (server instanceof Host host) {
+            return HttpStartup.start(options, security.authorization(), security.tls(), host::monitored);
+        }
         MonitoredProcess process = server instanceof RouterProcess router
                 ? router.monitored()
                 : ((WithResources) server).member.monitored();

@@ -13,7 +13,9 @@ import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.FormatRaise;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
+import io.ostraka.server.process.RoleOptions;
 import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.ServerGroup;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.sharding.config.balancer.Balancer;
@@ -40,11 +42,9 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.CompletionException;
-import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.function.Predicate;
-import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -71,19 +71,18 @@ public final class EmbeddedCluster implements AutoCloseable {
     private final ClusterFolder folder;
     private final Clock clock = Clock.SYSTEM;
     private final Ids ids = Ids.system();
-    private final StorageResources resources;
+    private final ServerGroup servers;
     private final Optional<PartitionedNetwork> network;
     private final ClusterFaults faults;
     private final ClusterKey key;
     private final EmbeddedSecurity security;
     private final RecentLog log;
     private final ProcessHooks hooks;
-    private final List<MemberProcess> processes = new CopyOnWriteArrayList<>();
+
     private EmbeddedSet config;
     private final List<EmbeddedSet> shards = new ArrayList<>();
-    private final List<RouterProcess> routers = new ArrayList<>();
+    private final List<RouterProcess> routers;
     private boolean closed;
-    private boolean routersStopped;
 
     private EmbeddedCluster(ClusterSettings settings, RecentLog log, ProcessHooks hooks) {
         this.settings = Objects.requireNonNull(settings, "settings");
@@ -99,10 +98,14 @@ public final class EmbeddedCluster implements AutoCloseable {
                 ? Optional.of(new PartitionedNetwork(new InMemoryNetwork(new Sockets(FrameBounds.DEFAULT, clock))))
                 : Optional.empty();
         faults = new ClusterFaults(network, clock, this::reopen);
-        resources = folder.temporary() && settings.members() == 1
-                ? StorageResources.openUnsynced(StorageLimits.forCache(settings.memoryBytes()), settings.shards() + 1)
-                : StorageResources.open(
-                        StorageLimits.forCache(settings.memoryBytes()), (settings.shards() + 1) * settings.members());
+        servers = new ServerGroup(
+                folder.temporary() && settings.members() == 1
+                        ? StorageResources.openUnsynced(
+                                StorageLimits.forCache(settings.memoryBytes()), settings.shards() + 1)
+                        : StorageResources.open(
+                                StorageLimits.forCache(settings.memoryBytes()),
+                                (settings.shards() + 1) * settings.members()));
+        routers = servers.routers();
     }
 
     /** Starts the smallest cluster that spreads data: {@link ClusterSettings#DEFAULT}. */
@@ -177,9 +180,8 @@ public final class EmbeddedCluster implements AutoCloseable {
             // A client that waits only for the port must find all shards.
             joinAll(threads);
             for (int i = 0; i < settings.routers(); i++) {
-                routers.add(RouterProcess.start(
-                        process(port(i), 1, EmbeddedOptions.router(config.connectionString())),
-                        config.connectionString()));
+                var _ = servers.add(RouterProcess.start(
+                        process(port(i), 1, RoleOptions.router(config.connectionString())), config.connectionString()));
             }
         }
         faults.add(config);
@@ -230,12 +232,11 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     /** All members share the platform threads of a few processes. Their connections grow with the square of their number. */
     private MemberProcess start(int port, MemberProcess.Settings member) {
-        return MemberProcess.start(
-                process(port, Math.ceilDiv(settings.shards(), 4), EmbeddedOptions.member(member)), member);
+        return servers.start(process(port, Math.ceilDiv(settings.shards(), 4), RoleOptions.member(member)), member);
     }
 
-    private ProcessSettings process(int port, int sharing, EmbeddedOptions role) {
-        EmbeddedOptions options = role.listening(settings.bindIps(), port, security.keyFile());
+    private ProcessSettings process(int port, int sharing, RoleOptions role) {
+        RoleOptions options = role.listening(settings.bindIps(), port, security.keyFile());
         return new ProcessSettings(
                 settings.bindIps(),
                 port,
@@ -250,11 +251,12 @@ public final class EmbeddedCluster implements AutoCloseable {
                 parameters(options),
                 clock,
                 ids,
-                security.settings());
+                security.settings(),
+                Optional.empty());
     }
 
     /** The members share their compiled code, so a fixed rate of mirrored reads keeps them from asking for more while they are new. */
-    private StartParameters parameters(EmbeddedOptions options) {
+    private StartParameters parameters(RoleOptions options) {
         StartParameters common = security.parameters();
         Map<String, String> all = new HashMap<>(common.others());
         if (options.isMember()) {
@@ -288,14 +290,14 @@ public final class EmbeddedCluster implements AutoCloseable {
 
     private MemberProcess member(MemberProcess.Kind kind, String set, int number, int port) {
         String name = number == 0 ? set : set + "-" + number;
-        MemberProcess process = start(
+        return start(
                 port,
                 new MemberProcess.Settings(
                                 kind,
                                 folder.path().resolve(name),
                                 set,
                                 settings.members() > 1,
-                                resources,
+                                servers.resources(),
                                 OplogTruncator.Limits.DEFAULT,
                                 settings.orphanDelayMillis(),
                                 new Balancer.Limits(
@@ -305,14 +307,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                                         Balancer.Limits.DEFAULT.settled(),
                                         Balancer.Limits.DEFAULT.indexLooks()))
                         .withConsent(FormatRaise.Consent.SOLE_PROCESS));
-        processes.add(process);
-        return process;
     }
 
     private MemberProcess reopen(MemberProcess stopped) {
-        MemberProcess restarted = start(stopped.port(), stopped.settings());
-        processes.set(processes.indexOf(stopped), restarted);
-        return restarted;
+        return start(stopped.port(), stopped.settings());
     }
 
     /** Tells the cluster of a shard, or where a shard it knows is now. */
@@ -409,7 +407,8 @@ public final class EmbeddedCluster implements AutoCloseable {
     /** Returns the fatal errors of members that have stopped, by {@code host:port}. The other members keep running. */
     public Map<String, Throwable> failures() {
         Map<String, Throwable> failures = new LinkedHashMap<>();
-        processes.forEach(process -> process.failure().ifPresent(cause -> failures.put(process.address(), cause)));
+        servers.members()
+                .forEach(process -> process.failure().ifPresent(cause -> failures.put(process.address(), cause)));
         return failures;
     }
 
@@ -450,32 +449,17 @@ public final class EmbeddedCluster implements AutoCloseable {
         }
         closed = true;
         faults.close();
-        List<MemberProcess> stuck = ParallelShutdown.run(stopRouters(), MemberProcess::close, Duration.ofMinutes(1));
-        if (!stuck.isEmpty()) {
-            // They can still use the native resources and the directory.
-            throw new IllegalStateException(
-                    "Members " + stuck.stream().map(MemberProcess::address).toList() + " did not stop within a minute. "
-                            + folder.path() + " stays locked until this JVM exits.");
-        }
-        resources.close();
+        servers.close();
         folder.close();
     }
 
     /** Returns the members, which keep running. */
     synchronized List<MemberProcess> stopRouters() {
-        if (!routersStopped) {
-            routersStopped = true;
-            routers.forEach(RouterProcess::close);
-        }
-        return List.copyOf(processes);
+        servers.stopRouters();
+        return servers.members();
     }
 
     List<MonitoredProcess> monitored() {
-        return Stream.concat(
-                        routers.stream().map(RouterProcess::monitored),
-                        processes.stream()
-                                .filter(process -> !process.isClosed())
-                                .map(MemberProcess::monitored))
-                .toList();
+        return servers.monitored();
     }
 }

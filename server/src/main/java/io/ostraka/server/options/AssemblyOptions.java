@@ -23,6 +23,9 @@ public final class AssemblyOptions {
     private final List<String> zones;
     private final Optional<Path> passwordFile;
 
+    /** A host takes none of these steps, and its {@code --zones} are its own. */
+    static final AssemblyOptions NONE = new AssemblyOptions(new Given());
+
     AssemblyOptions(Given given) {
         require(given, "peers", "replSet");
         require(given, "registerWith", "shardsvr");
@@ -86,7 +89,7 @@ public final class AssemblyOptions {
         return hosts;
     }
 
-    private static List<String> split(String source, String list) {
+    static List<String> split(String source, String list) {
         List<String> items = Stream.of(list.split(",", -1)).map(String::strip).toList();
         if (items.contains("") || Set.copyOf(items).size() < items.size()) {
             throw new OptionError(source + " has an empty or repeated entry: '" + list + "'.");
@@ -99,7 +102,7 @@ public final class AssemblyOptions {
         return new SelfAssembly.Settings(peers, configServers, zones, passwordFile.map(AssemblyOptions::readPassword));
     }
 
-    private static String readPassword(Path file) {
+    static String readPassword(Path file) {
         try {
             String text = Files.size(file) <= MAX_PASSWORD_BYTES && Files.isRegularFile(file)
                     ? TextFiles.decode(Files.readAllBytes(file))

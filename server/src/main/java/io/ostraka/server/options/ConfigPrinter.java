@@ -59,6 +59,12 @@ final class ConfigPrinter {
     private static void putResolved(Document root, ServerSettings settings) {
         put(root, "net.bindIp", String.join(",", settings.bindIps()));
         put(root, "net.port", settings.port());
+        settings.host().ifPresent(host -> {
+            put(root, "host.advertise", host.address());
+            put(root, "host.join", host.join());
+            put(root, "host.zones", host.zones());
+            put(root, "host.shards", host.shards());
+        });
         put(root, "net.maxIncomingConnections", settings.maxConns());
         put(root, "processManagement.fork", settings.fork());
         put(root, "systemLog.logAppend", settings.logappend());

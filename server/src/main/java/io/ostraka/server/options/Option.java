@@ -31,9 +31,12 @@ record Option(String flag, String key, Takes takes, Treatment treatment, Program
     }
 
     enum Programs {
-        BOTH(List.of("mongod", "mongos")),
+        ALL(List.of("mongod", "mongos", "start")),
         MONGOD(List.of("mongod")),
-        MONGOS(List.of("mongos"));
+        MONGOS(List.of("mongos")),
+        START(List.of("start")),
+        MEMBERS(List.of("mongod", "start")),
+        ROUTERS(List.of("mongos", "start"));
 
         private final List<String> names;
 
@@ -41,8 +44,13 @@ record Option(String flag, String key, Takes takes, Treatment treatment, Program
             this.names = names;
         }
 
+        /** {@code init} reads the configuration file of a host. */
         boolean include(String program) {
-            return names.contains(program);
+            return names.contains(program.equals("init") ? "start" : program);
+        }
+
+        String text() {
+            return this == ALL ? "all" : String.join(", ", names);
         }
     }
 }

@@ -23,11 +23,12 @@ public final class OptionTable {
     private final Map<String, Option> byFlag = new LinkedHashMap<>();
     private final Map<String, Option> byKey = new LinkedHashMap<>();
 
-    /** @param program {@code mongod} or {@code mongos} */
+    /** @param program {@code mongod}, {@code mongos}, {@code start} or {@code init} */
     public OptionTable(String program) {
         this.program = program;
         for (Option option : OPTIONS) {
-            if (option.programs().include(program)) {
+            if (option.programs().include(program)
+                    || (program.equals("init") && option.flag().equals("rootPasswordFile"))) {
                 byFlag.put(option.flag(), option);
                 if (!option.key().isEmpty()) {
                     byKey.put(option.key(), option);
@@ -99,10 +100,7 @@ public final class OptionTable {
             };
             text.append("| `--").append(option.flag()).append("` | ");
             text.append(option.key().isEmpty() ? "" : "`" + option.key() + "`").append(" | ");
-            text.append(
-                    option.programs() == Option.Programs.BOTH
-                            ? "both"
-                            : option.programs().name().toLowerCase(Locale.ROOT));
+            text.append(option.programs().text());
             text.append(" | ").append(here).append(" |\n");
         }
         return text.toString();

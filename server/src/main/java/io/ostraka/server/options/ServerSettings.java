@@ -69,13 +69,15 @@ public record ServerSettings(
         BsonDocument shown,
         Optional<HttpOptions> http,
         SecurityOptions security,
-        AssemblyOptions assembly) {
+        AssemblyOptions assembly,
+        Optional<HostOptions> host) {
     /** What a process is for, and its standard port. */
     public enum Role {
         ALONE(27017),
         SHARD(27018),
         CONFIG(27019),
-        ROUTER(27017);
+        ROUTER(27017),
+        HOST(27017);
 
         private final int port;
 
@@ -151,9 +153,14 @@ public record ServerSettings(
             }
         }
         int port = given.number("port", role.port, 0, 65_535);
+        Optional<List<String>> givenIps =
+                Optional.of(bindIps(given)).filter(_ -> given.has("bind_ip") || given.has("bind_ip_all"));
+        Optional<HostOptions> host = role == Role.HOST
+                ? Optional.of(HostOptions.of(given, dbpath(given), port, givenIps))
+                : Optional.empty();
         return new ServerSettings(
                 role,
-                bindIps(given),
+                givenIps.or(() -> host.map(HostOptions::defaultBindIps)).orElseGet(() -> bindIps(given)),
                 port,
                 dbpath(given),
                 given.value("replSet").map(set -> set.split("/")[0]),
@@ -175,12 +182,17 @@ public record ServerSettings(
                 shown(table, given),
                 HttpOptions.of(given.value("http-port"), given.value("http-bind-ip"), given.value("http-hosts")),
                 new SecurityOptions(given),
-                new AssemblyOptions(given).listeningOn(bindIps(given), port));
+                host.isPresent() ? AssemblyOptions.NONE : new AssemblyOptions(given).listeningOn(bindIps(given), port),
+                host);
     }
 
     private static Path dbpath(Given given) {
         Optional<Path> fallback = given.value("defaultDbpath").map(Path::of);
-        Path dbpath = given.value("dbpath").map(Path::of).or(() -> fallback).orElse(Path.of("/data/db"));
+        Path dbpath = given.value("data")
+                .or(() -> given.value("dbpath"))
+                .map(Path::of)
+                .or(() -> fallback)
+                .orElse(Path.of("/data/db"));
         if (fallback.filter(Stamp::isIn).isPresent() && !isSameDirectory(fallback.get(), dbpath)) {
             throw new OptionError(
                     given.source("dbpath") + " names " + dbpath + ", but the default directory " + fallback.get()
@@ -285,6 +297,12 @@ public record ServerSettings(
         if (table.program().equals("mongos")) {
             return Role.ROUTER;
         }
+        if (table.program().equals("start")) {
+            if (!given.has("data") && !given.has("dbpath")) {
+                throw new OptionError("start needs --data DIR, the directory for this host's data.");
+            }
+            return Role.HOST;
+        }
         boolean config = given.has("configsvr");
         boolean shard = given.has("shardsvr");
         if (config && shard) {
@@ -356,6 +374,8 @@ public record ServerSettings(
                 put(shown, path, BsonBoolean.valueOf(!given.has(flag)));
             } else if (option.isSecret()) {
                 put(shown, path, new BsonString(SecurityOptions.REDACTED));
+            } else if (option.takes() == Option.Takes.VALUES && !flag.equals("setParameter")) {
+                put(shown, path, new BsonString(String.join(",", given.values(flag))));
             } else if (option.takes() == Option.Takes.VALUES) {
                 BsonDocument parameters = new BsonDocument();
                 for (String parameter : given.values(flag)) {

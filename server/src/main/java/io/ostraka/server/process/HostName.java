@@ -4,11 +4,11 @@ import java.net.InetAddress;
 import java.net.UnknownHostException;
 
 /** This machine's name. */
-final class HostName {
+public final class HostName {
     private HostName() {}
 
     /** The name others may know it by, or "localhost" where it has none. */
-    static String local() {
+    public static String local() {
         try {
             return InetAddress.getLocalHost().getHostName();
         } catch (UnknownHostException e) {

@@ -21,6 +21,7 @@ import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.FailedEntries;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.index.MissingIndexes;
 import io.ostraka.node.command.mirror.MirroredReads;
@@ -181,7 +182,9 @@ public final class MemberProcess implements AutoCloseable {
                     memberSettings(process, guard, client),
                     () -> Stamp.fresh(
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
-                    error -> canResync(error, process.clock()));
+                    // A host reopens a member by itself, and must not wipe one that an operator has to look at.
+                    error -> !(process.host().isPresent() && hasFailedEntry(settings.folder))
+                            && canResync(error, process.clock()));
             member = opened;
             dataCheck.accept(member);
             synonyms = new SynonymCollections(member, this::configServers, config -> clusterServices(process, config));
@@ -291,6 +294,11 @@ public final class MemberProcess implements AutoCloseable {
         });
     }
 
+    /** Whether a member has stopped at a log entry that it could not apply. */
+    public static boolean hasFailedEntry(Path folder) {
+        return FailedEntries.existIn(folder);
+    }
+
     private boolean canResync(RuntimeException error, Clock clock) {
         try (ClusterClient others = foundation.newClient(new HybridClock(clock))) {
             return new DamagedMember(settings.folder, foundation::address)
@@ -379,7 +387,8 @@ public final class MemberProcess implements AutoCloseable {
                         new ConfigUsers(
                                 new MemberUserStore(member.snapshots(), member.atomicWrite(), member.set()), users),
                         () -> new RoutedIndexWorker(
-                                clusterServices(process, member.set().connectionString()))));
+                                clusterServices(process, member.set().connectionString())),
+                        process.host().map(ProcessSettings.OnHost::cluster)));
         return ClusterRole.of(
                 config,
                 foundation.cursors(),

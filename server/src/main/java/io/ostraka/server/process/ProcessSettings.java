@@ -49,7 +49,16 @@ public record ProcessSettings(
         StartParameters parameters,
         Clock clock,
         Ids ids,
-        SecuritySettings security) {
+        SecuritySettings security,
+        Optional<OnHost> host) {
+
+    /**
+     * Marks a router or member of {@code ostraka start}.
+     *
+     * @param address at which others reach it, whichever addresses it listens on
+     * @param cluster the ID of the host's cluster; only a config server uses it
+     */
+    public record OnHost(String address, String cluster) {}
     /** The key of a cluster that was given none: who reaches the port may act as a member, as without a key file in MongoDB. */
     public static final ClusterKey OPEN_KEY = ClusterKey.OPEN;
 
@@ -117,7 +126,8 @@ public record ProcessSettings(
                 parameters,
                 clock,
                 ids,
-                SecuritySettings.NONE);
+                SecuritySettings.NONE,
+                Optional.empty());
     }
 
     public ProcessSettings withSecurity(SecuritySettings replacement) {
@@ -135,7 +145,8 @@ public record ProcessSettings(
                 parameters,
                 clock,
                 ids,
-                replacement);
+                replacement,
+                host);
     }
 
     /** Returns the server parameters that come from startup options. */
@@ -153,8 +164,8 @@ public record ProcessSettings(
 
     /** How others reach this process when it listens on a port. */
     public String address(int listening) {
-        String host = bindIps.isEmpty() ? "memory" : bindIps.getFirst();
-        boolean all = host.equals("0.0.0.0") || host.equals("::") || host.equals("*");
-        return HostAddresses.of(all ? HostName.local() : host, listening);
+        String name = bindIps.isEmpty() ? "memory" : bindIps.getFirst();
+        boolean all = name.equals("0.0.0.0") || name.equals("::") || name.equals("*");
+        return host.map(OnHost::address).orElseGet(() -> HostAddresses.of(all ? HostName.local() : name, listening));
     }
 }

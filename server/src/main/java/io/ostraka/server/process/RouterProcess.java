@@ -1,6 +1,7 @@
 package io.ostraka.server.process;
 
 import io.ostraka.command.admin.MonitoredProcess;
+import io.ostraka.command.dispatch.Command;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
 import io.ostraka.wire.transport.Acceptor;
@@ -8,6 +9,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.SplittableRandom;
+import java.util.stream.Stream;
 
 /** A {@code mongos}. */
 public final class RouterProcess implements AutoCloseable {
@@ -19,7 +21,7 @@ public final class RouterProcess implements AutoCloseable {
     private final ProcessAccess access;
     private final Router router;
 
-    private RouterProcess(ProcessSettings settings, String configdb, RouterSpill spill) {
+    private RouterProcess(ProcessSettings settings, String configdb, RouterSpill spill, List<Command<?>> extra) {
         this.spill = spill;
         access = new ProcessAccess(settings);
         LoadBalancerPort balancerPort = new LoadBalancerPort(settings);
@@ -47,7 +49,9 @@ public final class RouterProcess implements AutoCloseable {
                             settings.limits().client(),
                             spill,
                             settings.scripts()),
-                    (dispatcher, remedies) -> List.of(new ShardKeyReportCommand(dispatcher, remedies)));
+                    (dispatcher, remedies) -> Stream.concat(
+                                    Stream.of(new ShardKeyReportCommand(dispatcher, remedies)), extra.stream())
+                            .toList());
         } catch (RuntimeException e) {
             ports.close();
             access.close();
@@ -67,14 +71,15 @@ public final class RouterProcess implements AutoCloseable {
      * @throws StartRefused if a port cannot be listened on
      */
     public static RouterProcess start(ProcessSettings settings, String configdb) {
-        return start(settings, configdb, Optional.empty());
+        return start(settings, configdb, Optional.empty(), List.of());
     }
 
-    /** Starts a router that spills to the given directory, or else to a temporary one. */
-    public static RouterProcess start(ProcessSettings settings, String configdb, Optional<Path> spillDirectory) {
+    /** Starts a router with further commands. It spills to the given directory, or else to a temporary one. */
+    public static RouterProcess start(
+            ProcessSettings settings, String configdb, Optional<Path> spillDirectory, List<Command<?>> extra) {
         RouterSpill spill = spillDirectory.map(RouterSpill::in).orElseGet(RouterSpill::temporary);
         try {
-            return new RouterProcess(settings, configdb, spill);
+            return new RouterProcess(settings, configdb, spill, extra);
         } catch (RuntimeException e) {
             spill.close();
             throw e;

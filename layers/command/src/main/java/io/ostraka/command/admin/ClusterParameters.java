@@ -14,6 +14,7 @@ import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonNumber;
 import org.bson.BsonString;
@@ -34,6 +35,9 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     public static final String SNAPSHOT_HISTORY = "snapshotHistory";
 
     public static final String DIRECT_SHARD_ACCESS = "directShardAccess";
+    private static final String HOST_REPLACEMENT = "hostReplacement";
+    private static final String AFTER = "afterSeconds";
+    private static final int MIN_REPLACEMENT_SECONDS = 5;
     private static final String REJECT = "reject";
     static final String DEFAULT_MAX_TIME = "defaultMaxTimeMS";
 
@@ -48,6 +52,8 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
             new BsonDocument(READS, new BsonInt64(0)),
             DIRECT_SHARD_ACCESS,
             directShardAccess(false),
+            HOST_REPLACEMENT,
+            new BsonDocument(AFTER, new BsonInt32(300)),
             SNAPSHOT_HISTORY,
             new BsonDocument(WINDOW, new BsonString("default"))));
 
@@ -74,10 +80,18 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
         }
         String name = parameter.getFirstKey();
         if (name.equals(SNAPSHOT_HISTORY) && !value.equals(known(name))) {
-            if (value.size() != 1 || windowSeconds(value).isEmpty()) {
+            if (value.size() != 1 || seconds(value, WINDOW).isEmpty()) {
                 throw BAD_VALUE.because(
                         "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from 0 to %d or \"default\".",
                         name, value, WINDOW, Integer.MAX_VALUE);
+            }
+            return parameter;
+        }
+        if (name.equals(HOST_REPLACEMENT)) {
+            if (value.size() != 1 || seconds(value, AFTER).orElse(0) < MIN_REPLACEMENT_SECONDS) {
+                throw BAD_VALUE.because(
+                        "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from %d to %d.",
+                        name, value, AFTER, MIN_REPLACEMENT_SECONDS, Integer.MAX_VALUE);
             }
             return parameter;
         }
@@ -141,11 +155,17 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
 
     /** Returns the length of the snapshot history, if an operator has set it. */
     public OptionalLong historyWindowSeconds() {
-        return windowSeconds(snapshotHistory());
+        return seconds(snapshotHistory(), WINDOW);
     }
 
-    private static OptionalLong windowSeconds(BsonDocument value) {
-        double seconds = value.get(WINDOW) instanceof BsonNumber number ? number.doubleValue() : -1;
+    /** Returns how long a member of a host must be away before it is rebuilt on another. */
+    public long hostReplacementSeconds() {
+        return seconds(set.getOrDefault(HOST_REPLACEMENT, known(HOST_REPLACEMENT)), AFTER)
+                .orElseThrow();
+    }
+
+    private static OptionalLong seconds(BsonDocument value, String field) {
+        double seconds = value.get(field) instanceof BsonNumber number ? number.doubleValue() : -1;
         return seconds >= 0 && seconds <= Integer.MAX_VALUE && seconds == Math.rint(seconds)
                 ? OptionalLong.of((long) seconds)
                 : OptionalLong.empty();

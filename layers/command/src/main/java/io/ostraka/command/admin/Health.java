@@ -78,6 +78,18 @@ public final class Health {
     private final List<Supplier<Optional<Problem>>> checks = new CopyOnWriteArrayList<>();
     private volatile Supplier<Optional<Expiry>> certificateExpiry = Optional::empty;
 
+    private volatile Optional<Supplier<Optional<String>>> restartCheck = Optional.empty();
+
+    /** Sets the check that returns why this process must not be restarted now. Like a readiness message, that names no host. */
+    public void setRestartCheck(Supplier<Optional<String>> check) {
+        restartCheck = Optional.of(check);
+    }
+
+    /** Only the router of a host has this check. */
+    public Optional<Supplier<Optional<String>>> restartCheck() {
+        return restartCheck;
+    }
+
     /** Adds a check, which must not contact other processes. */
     public void add(Supplier<Optional<Problem>> check) {
         checks.add(check);

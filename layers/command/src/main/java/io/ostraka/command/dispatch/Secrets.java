@@ -15,6 +15,8 @@ public final class Secrets {
             "pwd",
             "updateUser",
             "pwd",
+            "_ostrakaInit",
+            "pwd",
             "saslStart",
             "payload",
             "saslContinue",

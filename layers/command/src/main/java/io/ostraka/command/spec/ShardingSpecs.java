@@ -95,6 +95,7 @@ public final class ShardingSpecs {
             admin("transitionToDedicatedConfigServer", READ),
             "gettransitiontodedicatedconfigserverstatus");
     public static final CommandSpec<Fields> ISDBGRID = CommandSpec.of("isdbgrid", NOTHING.on(Scope.AUTHENTICATED));
+    public static final CommandSpec<Fields> LIST_HOSTS = CommandSpec.of("listHosts", admin("listShards", READ));
     public static final CommandSpec<Fields> LIST_SHARDS =
             CommandSpec.of("listShards", admin("listShards", READ), "listshards");
     public static final CommandSpec<Fields> MERGE_ALL_CHUNKS_ON_SHARD = CommandSpec.of(
@@ -118,6 +119,7 @@ public final class ShardingSpecs {
             .with(CROSS_DATABASE_WRITE);
     public static final CommandSpec<Fields> REJOIN_CLUSTER =
             CommandSpec.of("rejoinCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
+    public static final CommandSpec<Fields> REMOVE_HOST = CommandSpec.of("removeHost", admin("removeShard", WRITE));
     public static final CommandSpec<Fields> REMOVE_SHARD =
             CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
     public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =

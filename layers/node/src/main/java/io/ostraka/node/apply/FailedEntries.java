@@ -27,7 +27,7 @@ import org.slf4j.LoggerFactory;
  * file; see docs/runbooks/damaged-file.md. The name holds the entry's checksum, so it matches no other entry.
  */
 @NullMarked
-final class FailedEntries {
+public final class FailedEntries {
     private static final Logger LOG = LoggerFactory.getLogger(FailedEntries.class);
 
     /** An entry has no effect if its proposal is from another term. */
@@ -43,6 +43,15 @@ final class FailedEntries {
         directory = Objects.requireNonNull(store.toAbsolutePath().getParent());
         try {
             skipped = Directories.list(directory, "ostraka\\.entry-.*\\.skip");
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+    }
+
+    /** Whether a member's directory has the report of an entry that no operator has skipped. */
+    public static boolean existIn(Path member) {
+        try {
+            return !Directories.list(member, "ostraka\\.entry-.*\\.failed").isEmpty();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -39,6 +39,7 @@ public final class ClusterCommands {
                 new ForwardedCommand(
                         services, ShardingSpecs.GET_TRANSITION_TO_DEDICATED_CONFIG_SERVER_STATUS, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.GET_SHARD_MAP, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.LIST_HOSTS, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.LIST_SHARDS, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.MERGE_ALL_CHUNKS_ON_SHARD, Target.CHUNKS, true),
                 new ForwardedCommand(services, ShardingSpecs.MERGE_CHUNKS, Target.CHUNKS, false),
@@ -48,6 +49,7 @@ public final class ClusterCommands {
                 new ForwardedCommand(services, ShardingSpecs.MOVE_PRIMARY, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.MOVE_RANGE, Target.MIGRATION, false),
                 new ForwardedCommand(services, ShardingSpecs.REFINE_COLLECTION_SHARD_KEY, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.REMOVE_HOST, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD_FROM_ZONE, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.RESHARD_COLLECTION, Target.COLLECTION, true),

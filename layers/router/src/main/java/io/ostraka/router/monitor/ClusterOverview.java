@@ -6,6 +6,7 @@ import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
 import io.ostraka.command.request.cluster.FindChunksRequest;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -76,6 +77,7 @@ final class ClusterOverview {
                     load,
                     section(probe.runOnConfig("admin", new Document(FindChunksRequest.COUNT_JUMBO, 1)), "counts"));
             addBalancer();
+            addHosts();
             CollectionFeatures.nameIndexes(
                     probe,
                     Stream.of(problems, movements, reply.getList("balancerDecisions", Document.class))
@@ -113,6 +115,24 @@ final class ClusterOverview {
                     "The cluster has no shards",
                     "It cannot store data until you add one.",
                     "sh.addShard(\"SET/HOST:PORT\")"));
+        }
+    }
+
+    private void addHosts() {
+        BsonDocument listed;
+        try {
+            listed = probe.runOnConfig("admin", new Document("listHosts", 1));
+        } catch (CommandException e) {
+            probe.operation.checkAlive();
+            return; // Config servers of an earlier release have no hosts, and new primaries may not have heard from
+            // theirs.
+        }
+        if (!Replies.list(listed, "hosts").isEmpty()) {
+            List.of("hosts", "replicaSets", "survivesHostLoss")
+                    .forEach(field -> reply.append(field, listed.get(field)));
+            Replies.list(listed, "problems")
+                    .forEach(found -> problems.add(problem(
+                            text(found, "code"), text(found, "title"), text(found, "detail"), text(found, "command"))));
         }
     }
 

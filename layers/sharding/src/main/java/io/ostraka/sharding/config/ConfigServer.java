@@ -51,6 +51,7 @@ import io.ostraka.sharding.config.consistency.CheckMetadataCommand;
 import io.ostraka.sharding.config.consistency.IndexConsistencyChecker;
 import io.ostraka.sharding.config.databases.MovePrimaryCommand;
 import io.ostraka.sharding.config.databases.PrimaryMoves;
+import io.ostraka.sharding.config.hosts.HostService;
 import io.ostraka.sharding.config.resharding.MoveCollectionCommands;
 import io.ostraka.sharding.config.resharding.ReshardCommands;
 import io.ostraka.sharding.config.resharding.ReshardingOperations;
@@ -96,6 +97,7 @@ public final class ConfigServer implements AutoCloseable {
      * @param client speaks to the shards; owned by the caller
      * @param address this process, {@code host:port}
      * @param connectionString the config set, {@code set/host:port}, as it is at the moment
+     * @param hostCluster the cluster ID of the host on which this member runs, if it runs on one
      */
     public record Parts(
             CatalogStore store,
@@ -106,7 +108,8 @@ public final class ConfigServer implements AutoCloseable {
             Supplier<String> connectionString,
             Supplier<Balancer.Limits> balancer,
             ClusterUsers users,
-            Supplier<GlobalIndexWorker> indexWorkers) {}
+            Supplier<GlobalIndexWorker> indexWorkers,
+            Optional<String> hostCluster) {}
 
     private final TaskScope term;
     private final Parts parts;
@@ -124,6 +127,7 @@ public final class ConfigServer implements AutoCloseable {
     private final IndexConsistencyChecker indexLooks;
     private final TemporaryCollectionLeases leases;
     private final GlobalIndexService globalIndexes;
+    private final HostService hosts;
     private volatile ObjectId clusterId;
 
     private ConfigServer(Parts parts, TaskScope term) {
@@ -177,6 +181,7 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 parts.ids());
         foreign = new ForeignShards(services);
+        hosts = new HostService(services, parts.hostCluster(), parts.address(), parts.connectionString());
         zones = new Zones(parts.store(), services.splits());
         ShardSizes sizes = new ShardSizes(catalog, shards, parts.clock(), this::execute);
         moves = new ChunkMigrations(
@@ -266,9 +271,11 @@ public final class ConfigServer implements AutoCloseable {
         // A failed start is retried, so it must not leave threads behind: all reads come before the first one starts.
         List<MovePlan> migrations = server.services.plans().restoreLocks();
         new GlobalIndexCatalog(server.services.catalog()).restoreLocks();
+        server.hosts.load();
         server.services.driver().resume();
         server.services.moves().resume(migrations);
         server.balancer.start();
+        server.hosts.start(term);
         Balancer.Limits limits = parts.balancer().get();
         server.task("auto-merger").every(limits.idle(), server.merger::roundIfDue);
         server.task("catalog-cleaner")
@@ -357,6 +364,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
         all.addAll(collectionDdl.all());
+        all.addAll(hosts.commands());
         all.add(leases.command());
         all.add(shards.command());
         MigrationBlockers blockers = new MigrationBlockers(services, moves, balancer);

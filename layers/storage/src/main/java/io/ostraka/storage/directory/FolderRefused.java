@@ -8,7 +8,7 @@ public class FolderRefused extends RuntimeException {
         super(sentence);
     }
 
-    FolderRefused(String sentence, Throwable cause) {
+    public FolderRefused(String sentence, Throwable cause) {
         super(sentence, cause);
     }
 }

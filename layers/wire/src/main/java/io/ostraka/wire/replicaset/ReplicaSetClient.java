@@ -43,7 +43,7 @@ public final class ReplicaSetClient {
     private static final int MAX_INTERRUPTIONS = 5;
 
     private final ClusterClient client;
-    private final String connectionString;
+    private volatile String connectionString;
     private final AtomicInteger rotation = new AtomicInteger();
     private final AtomicBoolean discovering = new AtomicBoolean();
     private @Nullable TopologyProbe probe;
@@ -68,6 +68,15 @@ public final class ReplicaSetClient {
         discoveredThrough = primary;
         name = connectionString.substring(0, Math.max(0, connectionString.indexOf('/')));
         this.client = name.isEmpty() ? client : client.restrictedTo(name);
+    }
+
+    /** Follows the replica set to the addresses that another process has found, which may all be new. */
+    public void moveTo(String current) {
+        if (!current.equals(connectionString)) {
+            name = current.substring(0, current.indexOf('/'));
+            hosts = hostsOf(current);
+            connectionString = current;
+        }
     }
 
     public static List<String> hostsOf(String connectionString) {

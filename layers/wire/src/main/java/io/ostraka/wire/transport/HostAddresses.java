@@ -49,6 +49,11 @@ public final class HostAddresses {
         return !resolved.isEmpty() && resolved.stream().allMatch(HostAddresses::isRemote);
     }
 
+    /** Whether an address resolves to one of this machine's interfaces. */
+    public static boolean isLocal(String address) {
+        return resolve(address).stream().anyMatch(ip -> !isRemote(ip));
+    }
+
     private static boolean isRemote(InetAddress ip) {
         try {
             return !ip.isLoopbackAddress() && !ip.isAnyLocalAddress() && NetworkInterface.getByInetAddress(ip) == null;

@@ -13,6 +13,7 @@ import io.ostraka.command.dispatch.IgnoredOptions;
 import io.ostraka.command.request.cluster.ClusterTimeRequests.AdvanceTimeRequest;
 import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.core.bson.Counts;
+import io.ostraka.core.bson.Records;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.command.support.SnapshotOpener;
@@ -26,6 +27,7 @@ import io.ostraka.replicaset.MemberRequests.MemberStatusRequest;
 import io.ostraka.replicaset.MemberRequests.NoopRequest;
 import io.ostraka.replicaset.MemberRequests.PromiseRequest;
 import io.ostraka.replicaset.MemberRequests.RaftRequest;
+import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replicaset.ReplicaSetConfig;
 import io.ostraka.storage.directory.Stamp;
@@ -157,7 +159,9 @@ public final class ReplicaSetCommands {
                         .handle(this::reach),
                 CommandSpec.internal(
                                 MemberStatusRequest.NAME, CommandRequirements.Kind.CONTROL, MemberStatusRequest::parse)
-                        .handle((request, _) -> set.about(request.expected())));
+                        .handle((request, _) -> set.about(request.expected())),
+                CommandSpec.internal(PrimaryView.COMMAND, CommandRequirements.Kind.CONTROL, Fields::own)
+                        .handle((_, operation) -> Records.encode(PrimaryView.read(set, operation))));
     }
 
     private Optional<ConfigValidator> initiate(Fields fields) {

@@ -72,6 +72,10 @@ public final class ShardingSettings {
         return parameters().snapshotHistory();
     }
 
+    public long hostReplacementSeconds() {
+        return parameters().hostReplacementSeconds();
+    }
+
     public boolean rejectsDirectAccess() {
         return parameters().rejectsDirectAccess();
     }

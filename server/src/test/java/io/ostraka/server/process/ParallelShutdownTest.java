@@ -1,4 +1,4 @@
-package io.ostraka.server.embedded;
+package io.ostraka.server.process;
 
 import static org.assertj.core.api.Assertions.assertThat;
 

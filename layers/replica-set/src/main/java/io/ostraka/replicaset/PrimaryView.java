@@ -1,0 +1,150 @@
+package io.ostraka.replicaset;
+
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.raft.RaftGroup;
+import io.ostraka.replication.raft.RaftMember;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.UUID;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * The members of a replica set, as its primary has just found them.
+ *
+ * @param group the ID of the Raft group, or empty while the replica set needs none
+ * @param version of the configuration
+ * @param members of the configuration, and those that the Raft group has yet to remove
+ * @param ids the member IDs in the configuration or in the Raft group
+ */
+@NullMarked
+public record PrimaryView(String primary, String group, long term, int version, List<Entry> members, List<String> ids) {
+    /** The internal command that returns this record. */
+    public static final String COMMAND = "_ostrakaPrimaryView";
+
+    /** The silence of a member that the primary does not replicate to. */
+    public static final long UNKNOWN = -1;
+
+    private static final long CATCH_UP_MILLIS = 2_000;
+
+    /**
+     * One member.
+     *
+     * @param votes whether it is a voter of the Raft group, which a new member is only after its initial sync
+     * @param caughtUp whether it is a voter that has applied, within two seconds, all that the primary had applied
+     * @param silenceMillis the time since its last reply
+     */
+    public record Entry(String address, boolean votes, boolean caughtUp, long silenceMillis) {}
+
+    /** Asks the other members how far they are. Throws NotWritablePrimary unless this member is the primary throughout. */
+    public static PrimaryView read(ReplicaSet set, Operation operation) {
+        long term = set.term();
+        checkPrimary(set, term);
+        ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
+        StoredConfig known = set.known()
+                .orElseGet(() -> StoredConfig.alone(config, set.parts().self()));
+        Optional<RaftGroup> raft = set.raft();
+        Map<UUID, Long> silence =
+                new HashMap<>(raft.map(group -> group.membership().silence()).orElse(Map.of()));
+        silence.put(set.parts().self(), 0L);
+        List<RaftMember> group = raft.map(found -> found.membership().members())
+                .orElseGet(() -> List.of(RaftMembership.raftMember(
+                        set.parts().self(), config.members().getFirst())));
+        Set<UUID> voters =
+                group.stream().filter(RaftMember::votes).map(RaftMember::id).collect(Collectors.toSet());
+        List<ReplicaSetConfig.Member> applied = applied(
+                set,
+                voters.stream()
+                        .filter(id -> silence.getOrDefault(id, Long.MAX_VALUE) < CATCH_UP_MILLIS)
+                        .flatMap(id -> known.member(id).stream())
+                        .toList(),
+                operation);
+
+        Map<String, Entry> members = new TreeMap<>();
+        group.stream()
+                .filter(member -> known.member(member.id()).isEmpty())
+                .forEach(member -> members.put(
+                        member.address(),
+                        new Entry(
+                                member.address(), member.votes(), false, silence.getOrDefault(member.id(), UNKNOWN))));
+        known.addresses()
+                .forEach((id, address) -> members.put(
+                        address,
+                        new Entry(
+                                address,
+                                // The former ID of a member that is being resynced still counts for the majority.
+                                voters.contains(id)
+                                        || (members.containsKey(address)
+                                                && members.get(address).votes()),
+                                known.member(id).filter(applied::contains).isPresent(),
+                                silence.getOrDefault(id, UNKNOWN))));
+        checkPrimary(set, term);
+        return new PrimaryView(
+                set.configuredAddress(),
+                raft.map(found -> found.incarnation().toString()).orElse(""),
+                term,
+                known.config().version(),
+                List.copyOf(members.values()),
+                Stream.concat(known.ids().values().stream(), group.stream().map(RaftMember::id))
+                        .map(UUID::toString)
+                        .distinct()
+                        .sorted()
+                        .toList());
+    }
+
+    /** Waits for the expected members, and returns those that have caught up. */
+    private static List<ReplicaSetConfig.Member> applied(
+            ReplicaSet set, List<ReplicaSetConfig.Member> expected, Operation operation) {
+        List<ReplicaSetConfig.Member> found = new ArrayList<>();
+        var _ = new ReplicationProgress(set)
+                .awaitApplied(
+                        set.parts().data().time(),
+                        applied -> {
+                            found.clear();
+                            applied.stream().filter(expected::contains).forEach(found::add);
+                            return found.size() == expected.size();
+                        },
+                        CATCH_UP_MILLIS,
+                        operation);
+        return List.copyOf(found);
+    }
+
+    private static void checkPrimary(ReplicaSet set, long term) {
+        if (set.group().leadership().isEmpty() || set.term() != term) {
+            throw set.notPrimary();
+        }
+    }
+
+    public Optional<Entry> member(String address) {
+        return members.stream()
+                .filter(member -> member.address().equals(address))
+                .findFirst();
+    }
+
+    public boolean isCaughtUp(String address) {
+        return member(address).filter(Entry::caughtUp).isPresent();
+    }
+
+    public int voters() {
+        return (int) members.stream().filter(Entry::votes).count();
+    }
+
+    public int caughtUp() {
+        return (int) members.stream().filter(Entry::caughtUp).count();
+    }
+
+    public int caughtUpWithout(String address) {
+        return caughtUp() - (isCaughtUp(address) ? 1 : 0);
+    }
+
+    /** Whether a caught-up majority remains while one member is down. */
+    public boolean keepsMajorityWithout(String address) {
+        return caughtUpWithout(address) > voters() / 2;
+    }
+}

@@ -1,0 +1,312 @@
+package io.ostraka.sharding.config.hosts;
+
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.bson.Records;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.hosts.HostListing;
+import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostPlanner;
+import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.sharding.hosts.HostRow;
+import io.ostraka.sharding.hosts.HostRow.State;
+import io.ostraka.sharding.hosts.HostsState;
+import io.ostraka.sharding.hosts.ManagedSet;
+import io.ostraka.wire.transport.HostAddresses;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.Supplier;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Admits hosts, answers their reports, runs the planner, and implements {@code listHosts} and {@code removeHost}. */
+@NullMarked
+public final class HostService {
+    private static final Logger LOG = LoggerFactory.getLogger("SHARDING");
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration BUSY_INTERVAL = Duration.ofMillis(100);
+    private static final long CALL_TIMEOUT_MILLIS = 3_000;
+    private static final long ADD_SHARD_TIMEOUT_MILLIS = 30_000;
+
+    private record Removal(String host, boolean cancel) {}
+
+    private final ConfigServices services;
+    private final Supplier<String> connectionString;
+    private final String address;
+    private final boolean onHost;
+    private final HostRegistry registry;
+    private final Map<String, String> rejections = new ConcurrentHashMap<>();
+    private final Set<String> adding = ConcurrentHashMap.newKeySet();
+
+    /** {@code cluster} is the ID that this config server's own host has stored. A {@code mongod} has none, and places nothing. */
+    public HostService(
+            ConfigServices services, Optional<String> cluster, String address, Supplier<String> connectionString) {
+        this.services = services;
+        this.address = address;
+        this.connectionString = connectionString;
+        onHost = cluster.isPresent();
+        registry = new HostRegistry(services, cluster.orElse(""));
+    }
+
+    /** Reads the stored state. Call it before {@link #start} and before serving the commands. */
+    public void load() {
+        registry.load();
+    }
+
+    public void start(TaskScope term) {
+        if (onHost) {
+            term.task("host-planner").interruptible().start(Trigger.NOW, operation -> {
+                if (registry.hasHeardEnough()) {
+                    registry.change(operation, this::plan);
+                }
+                List<ManagedSet> sets = registry.state().sets();
+                sets.stream()
+                        .filter(set -> set.state() == ManagedSet.State.READY && adding.add(set.name()))
+                        .forEach(set -> term.task("add-shard").interruptible().execute(() -> addShard(set, operation)));
+                boolean busy = sets.isEmpty()
+                        || sets.stream()
+                                .anyMatch(set ->
+                                        set.isLive() && (set.step() != null || set.state() != ManagedSet.State.ACTIVE));
+                return Trigger.after(busy && sets.size() < 20 ? BUSY_INTERVAL : INTERVAL);
+            });
+        }
+    }
+
+    private List<CatalogStore.Change> plan(HostsState state) {
+        List<CatalogStore.Change> changes = new ArrayList<>();
+        for (ManagedSet set : HostPlanner.plan(state, registry.formerNames())) {
+            changes.add(new CatalogStore.Change.Put(ManagedSet.COLLECTION, Records.encode(set)));
+            ManagedSet.Step step = set.step();
+            if (step != null
+                    && state.sets().stream()
+                            .noneMatch(old -> old.name().equals(set.name()) && old.steps() == set.steps())) {
+                BsonDocument details = Records.encode(step).append("replicaSet", new BsonString(set.name()));
+                LogEvent.log(LOG.atInfo(), 20_012_501, "Changing the members of a replica set: {step}", details);
+                changes.add(services.changelog().change("moveMember", "", details));
+            }
+        }
+        for (HostsState.Host host : state.hosts()) {
+            // Only an unchanged plan shows that the host has no members.
+            if (changes.isEmpty()
+                    && host.row().state() == State.DRAINING
+                    && state.setsOn(host.row()).isEmpty()) {
+                changes.addAll(store(host.row().with(State.REMOVED), "removeHost"));
+            }
+        }
+        return List.copyOf(changes);
+    }
+
+    private List<CatalogStore.Change> store(HostRow host, String event) {
+        return List.of(
+                HostRegistry.put(host),
+                services.changelog().change(event, "", new BsonDocument("host", new BsonString(host.address()))));
+    }
+
+    private void addShard(ManagedSet set, Operation operation) {
+        Document command = new Document("addShard", set.name() + "/" + String.join(",", set.members()))
+                .append("existingOnly", true)
+                .append("registerInZones", set.zones());
+        try {
+            var _ = services.direct()
+                    .call(
+                            address,
+                            "admin",
+                            command.toBsonDocument(),
+                            Deadline.in(services.clock(), ADD_SHARD_TIMEOUT_MILLIS));
+            rejections.remove(set.name());
+        } catch (CommandException e) {
+            rejections.put(set.name(), String.valueOf(e.getMessage()));
+        } finally {
+            // The pause spaces the retries, and lets the planner see a new shard.
+            var _ = operation.waitFor(new CompletableFuture<>(), INTERVAL.toNanos());
+            adding.remove(set.name());
+        }
+    }
+
+    public List<Command<?>> commands() {
+        return List.of(
+                CommandSpec.internal(
+                                HostReport.COMMAND,
+                                CommandRequirements.Kind.CONTROL,
+                                fields -> Records.decode(
+                                        HostReport.class,
+                                        fields.requiredOwnDocument().toBson()))
+                        .handle(this::report),
+                ShardingSpecs.LIST_HOSTS
+                        .forwarded()
+                        .withParser(Fields::own)
+                        .handle((_, operation) -> new HostListing(settledState(operation), rejections)
+                                .list()
+                                .toBsonDocument()),
+                ShardingSpecs.REMOVE_HOST
+                        .forwarded()
+                        .withParser(fields -> new Removal(
+                                HostAddresses.withDefaultPort(fields.ownString())
+                                        .toLowerCase(Locale.ROOT),
+                                fields.bool("cancel", false)))
+                        .handle(this::remove));
+    }
+
+    private HostsState settledState(Operation operation) {
+        while (onHost && !registry.hasHeardEnough()) {
+            operation.sleep(BUSY_INTERVAL);
+        }
+        return registry.state();
+    }
+
+    private BsonDocument report(HostReport report, Operation operation) {
+        services.store().checkPresent();
+        if (!onHost || (report.cluster() != null && !report.cluster().equals(registry.cluster()))) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    onHost
+                            ? "Host %s belongs to another cluster than these config servers. To join them, it must start with an empty directory."
+                            : "Host %s cannot report to a config server primary that was not started by 'ostraka start'.",
+                    report.address());
+        }
+        Optional<HostRow> known = registry.host(report.address());
+        if (!known.equals(Optional.of(rowOf(report)))) {
+            boolean joins =
+                    known.filter(host -> host.hostId().equals(report.hostId())).isEmpty();
+            if (joins) {
+                checkReachable(report, operation);
+            }
+            registry.change(operation, _ -> admit(report, joins));
+        }
+        registry.record(report);
+        return Records.encode(HostOrders.to(report, registry.state(), connectionString.get()));
+    }
+
+    /** An emptied host takes the place of its former self, also in a removal that has not completed. */
+    private HostRow rowOf(HostReport report) {
+        State state = registry.host(report.address())
+                .filter(host -> host.hostId().equals(report.hostId()) || host.state() == State.DRAINING)
+                .map(HostRow::state)
+                .orElse(State.ACTIVE);
+        return new HostRow(
+                report.address(),
+                report.hostId(),
+                registry.cluster(),
+                report.locality(),
+                report.zones(),
+                report.shards(),
+                state);
+    }
+
+    private void checkReachable(HostReport report, Operation operation) {
+        String problem;
+        try {
+            BsonDocument reply = services.direct()
+                    .call(
+                            report.address(),
+                            "admin",
+                            new BsonDocument(HostReport.IDENTIFY, new BsonInt32(1)),
+                            operation.deadline().atMost(CALL_TIMEOUT_MILLIS));
+            if (Records.decode(HostReport.Identity.class, reply).hostId().equals(report.hostId())) {
+                return;
+            }
+            problem = "they reach another host there";
+        } catch (CommandException e) {
+            problem = String.valueOf(e.getMessage());
+        }
+        throw ErrorCode.ILLEGAL_OPERATION.because(
+                "The config servers cannot reach the joining host at %s: %s. Start it with an --advertise address that all hosts can reach.",
+                report.address(), problem);
+    }
+
+    private List<CatalogStore.Change> admit(HostReport report, boolean joins) {
+        for (HostRow other : registry.hosts()) {
+            if (other.state() != State.REMOVED && other.overlaps(report.address())) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "Host %s cannot join, because its ports overlap those of %s. Choose a --port that differs by at least %d.",
+                        report.address(), other.address(), HostRow.MAX_MEMBERS + 1);
+            }
+            if (HostAddresses.isLoopback(other.address()) != HostAddresses.isLoopback(report.address())) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "Host %s cannot join %s, because only one of them has a loopback address. A cluster can grow to other machines only if its first host was started with --advertise and --keyFile; otherwise restore a backup into a new cluster.",
+                        report.address(), other.address());
+            }
+        }
+        if (joins) {
+            registry.noteJoin();
+        }
+        return Stream.concat(
+                        registry.forgetFormer(report.address()).stream(),
+                        store(rowOf(report), joins ? "addHost" : "changeHost").stream())
+                .toList();
+    }
+
+    private BsonDocument remove(Removal removal, Operation operation) {
+        var _ = settledState(operation);
+        State before = known(removal.host()).state();
+        if (removal.cancel() && before == State.REMOVED) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "The removal of %s has completed. To use that host again, start it with an empty directory.",
+                    removal.host());
+        }
+        State from = removal.cancel() ? State.DRAINING : State.ACTIVE;
+        registry.change(operation, _ -> {
+            HostRow host = known(removal.host());
+            return host.state() != from
+                    ? List.of()
+                    : removal.cancel()
+                            ? store(host.with(State.ACTIVE), "removeHost.cancel")
+                            : store(host.with(State.DRAINING), "removeHost.start");
+        });
+        HostRow host = known(removal.host());
+        Document reply = switch (host.state()) {
+            case ACTIVE -> reply("the host is not being removed", "cancelled", host);
+            case REMOVED -> reply("removeHost completed successfully", "completed", host);
+            case DRAINING -> {
+                HostsState state = registry.state();
+                List<String> blockers = new HostListing(state, rejections).blockers(host);
+                yield (before == State.ACTIVE
+                                ? reply("draining started successfully", "started", host)
+                                : reply("draining ongoing", "ongoing", host))
+                        .append(
+                                "remaining",
+                                new Document("members", state.setsOn(host).size()))
+                        .append("blockers", blockers)
+                        .append(
+                                "note",
+                                blockers.isEmpty()
+                                        ? "run the command again to check progress"
+                                        : String.join(" ", blockers));
+            }
+        };
+        return reply.toBsonDocument();
+    }
+
+    private HostRow known(String host) {
+        return registry.host(host)
+                .orElseThrow(() -> ErrorCode.NODE_NOT_FOUND.because(
+                        "The cluster has no host '%s'. listHosts shows those that 'ostraka start' has added.", host));
+    }
+
+    private static Document reply(String message, String state, HostRow host) {
+        return new Document("msg", message).append("state", state).append("host", host.address());
+    }
+}

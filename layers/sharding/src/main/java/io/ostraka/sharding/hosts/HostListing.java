@@ -1,0 +1,232 @@
+package io.ostraka.sharding.hosts;
+
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.sharding.hosts.HostsState.Host;
+import io.ostraka.sharding.hosts.ManagedSet.State;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Locale;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
+
+/** Describes the hosts, their replica sets and their problems for {@code listHosts} and {@code removeHost}. */
+@NullMarked
+public final class HostListing {
+    private static final String ADD_HOST =
+            "// On another machine: ostraka start --data DIR --join HOSTS --keyFile FILE";
+    private static final String LIST = "db.adminCommand({listHosts: 1})";
+
+    private final HostsState state;
+    private final Map<String, String> rejections;
+    private final HostLoads loads;
+    private final List<ManagedSet> sets;
+    private final List<Document> problems = new ArrayList<>();
+
+    /** {@code rejections} holds the last error of {@code addShard} for each replica set that waits for it. */
+    public HostListing(HostsState state, Map<String, String> rejections) {
+        this.state = state;
+        this.rejections = rejections;
+        sets = state.sets().stream().filter(ManagedSet::isLive).toList();
+        loads = new HostLoads(state, sets);
+    }
+
+    /** Returns the reply of {@code listHosts}. */
+    public Document list() {
+        List<Document> hosts = state.hosts().stream()
+                .filter(host -> !host.isRemoved())
+                .map(this::describe)
+                .toList();
+        List<Document> described = sets.stream().map(this::describe).toList();
+        reportMissingCopies();
+        Document reply = new Document("hosts", hosts).append("replicaSets", described);
+        return hosts.isEmpty()
+                ? reply
+                : reply.append(
+                                "survivesHostLoss",
+                                !sets.isEmpty() && sets.stream().allMatch(this::survivesHostLoss))
+                        .append("settled", !sets.isEmpty() && sets.stream().allMatch(this::isSettled))
+                        .append("problems", problems);
+    }
+
+    private boolean survivesHostLoss(ManagedSet set) {
+        return state.view(set)
+                .filter(view -> view.members().stream().allMatch(member -> view.keepsMajorityWithout(member.address())))
+                .isPresent();
+    }
+
+    private boolean isSettled(ManagedSet set) {
+        return set.state() == State.ACTIVE
+                && set.step() == null
+                && state.view(set)
+                        .filter(view ->
+                                view.caughtUp() == view.voters() && !new SetPlanner(state, loads, set, view).canGrow())
+                        .isPresent();
+    }
+
+    private Document describe(Host host) {
+        HostRow row = host.row();
+        HostReport report = host.report();
+        List<ManagedSet> held = state.setsOn(row);
+        List<HostReport.Kept> kept = report == null ? List.of() : report.kept();
+        if (!host.isUp() && host.isActive()) {
+            problem(
+                    "hostAway",
+                    "Host " + row.address() + " is away",
+                    held.isEmpty()
+                            ? "It has no members any more. Start it, or remove it."
+                            : state.isMassOutage()
+                                    ? "No member is rebuilt while over a third of the hosts are away. Start them, or remove those that are lost."
+                                    : "Its members are rebuilt on other hosts after "
+                                            + state.replaceAfterMillis() / 1_000
+                                            + " seconds, if there are enough hosts. Start it, or remove it if it is lost.",
+                    "db.adminCommand(" + new Document("removeHost", row.address()).toJson() + ")");
+        }
+        if (!host.isActive() && !blockers(row).isEmpty()) {
+            problem(
+                    "hostRemovalBlocked",
+                    "The removal of " + row.address() + " is blocked",
+                    String.join(" ", blockers(row)),
+                    ADD_HOST);
+        }
+        for (HostReport.Local member : host.members()) {
+            if (host.isUp() && member.error() != null) {
+                problem(
+                        "memberStopped",
+                        "The member of " + member.set() + " on " + row.address() + " has stopped",
+                        member.error(),
+                        LIST);
+            }
+        }
+        // Data that waits for a third voter goes by itself, and the missing voter is reported.
+        kept.stream()
+                .filter(data -> !data.reason().isEmpty())
+                .forEach(data -> problem(
+                        "keptData",
+                        row.address() + " keeps data of a former member of " + data.set(),
+                        data.reason() + " Delete " + data.directory() + " once you no longer need it.",
+                        LIST));
+        return new Document("host", row.address())
+                .append("state", !host.isActive() ? "draining" : host.isUp() ? "up" : "away")
+                .append("silentSeconds", host.silenceMillis() / 1_000)
+                .append("version", report == null ? "" : report.version())
+                .append("locality", row.locality())
+                .append("zones", row.zones())
+                .append("shards", row.shards())
+                .append(
+                        "members",
+                        held.stream()
+                                .flatMap(set -> set.assigned().stream()
+                                        .filter(member -> state.isOn(member, row))
+                                        .map(member -> new Document("replicaSet", set.name())
+                                                .append("address", member)
+                                                .append(
+                                                        "state",
+                                                        state.local(set, member)
+                                                                .filter(_ -> host.isUp())
+                                                                .map(HostReport.Local::state)
+                                                                .orElse(MemberState.DOWN)
+                                                                .name())))
+                                .toList())
+                .append(
+                        "keptData",
+                        kept.stream().map(HostReport.Kept::directory).toList());
+    }
+
+    private Document describe(ManagedSet set) {
+        Optional<PrimaryView> view = state.view(set);
+        Document described = new Document("name", set.name())
+                .append("state", set.state() == State.ACTIVE ? "active" : "starting")
+                .append("members", set.members())
+                .append("zones", set.zones())
+                .append("caughtUpVoters", view.map(PrimaryView::caughtUp).orElse(0));
+        Optional.ofNullable(set.home()).ifPresent(home -> described.append("home", home));
+        view.ifPresent(found -> described.append("primary", found.primary()));
+        Optional<String> blocker = state.leading(set).map(HostReport.Leading::blocker);
+        ManagedSet.Step step = set.step();
+        if (step != null) {
+            Document move = new Document("reason", step.reason().name().toLowerCase(Locale.ROOT));
+            Optional.ofNullable(step.change().remove()).ifPresent(from -> move.append("from", from));
+            set.joining().ifPresent(to -> move.append("to", to));
+            blocker.ifPresent(reason -> move.append("blockedBy", reason));
+            described.append("move", move);
+            if (state.leading(set)
+                    .filter(primary -> primary.blockedMillis() > 2 * HostsState.AWAY_MILLIS)
+                    .isPresent()) {
+                problem("memberMoveBlocked", "A move in " + set.name() + " is blocked", blocker.orElse(""), LIST);
+            }
+        }
+        Optional.ofNullable(rejections.get(set.name()))
+                .filter(_ -> set.state() == State.READY)
+                .ifPresent(reason -> problem("shardNotAdded", set.name() + " cannot become a shard yet", reason, LIST));
+        List<String> outside = set.members().stream()
+                .filter(member -> state.hostOf(member)
+                        .filter(host -> !state.isInZone(set, host))
+                        .isPresent())
+                .toList();
+        if (!outside.isEmpty() && step == null && loads.candidates(set).isEmpty()) {
+            problem(
+                    "memberOutsideZone",
+                    set.name() + " has members outside its zone",
+                    String.join(", ", outside) + " cannot move, because no other host names the zones " + set.zones()
+                            + ".",
+                    ADD_HOST + " --zones ZONES");
+        }
+        return described;
+    }
+
+    private void reportMissingCopies() {
+        List<String> names = sets.stream()
+                .filter(set -> set.state() == State.ACTIVE
+                        && set.step() == null
+                        && set.members().size() < ManagedSet.VOTERS)
+                .filter(set -> state.view(set)
+                        .filter(view -> !new SetPlanner(state, loads, set, view).canGrow())
+                        .isPresent())
+                .map(ManagedSet::name)
+                .toList();
+        if (!names.isEmpty()) {
+            problem(
+                    "tooFewCopies",
+                    "Fewer than three copies of " + String.join(", ", names),
+                    "The loss of a host can lose this data. A replica set gets three voters once three hosts, in its zones if it has any, can hold it.",
+                    ADD_HOST);
+        }
+    }
+
+    /** Returns why members cannot leave a host at present. */
+    public List<String> blockers(HostRow host) {
+        return state.setsOn(host).stream()
+                .flatMap(set -> blocker(set, host).stream())
+                .toList();
+    }
+
+    private Optional<String> blocker(ManagedSet set, HostRow host) {
+        HostReport.Leading primary = state.leading(set).orElse(null);
+        if (primary == null) {
+            return Optional.of(set.name() + " has no primary; see docs/runbooks/lost-majority.md if that lasts.");
+        }
+        if (set.step() != null) {
+            return Optional.ofNullable(primary.blocker()).map(reason -> set.name() + ": " + reason + ".");
+        }
+        if (loads.candidates(set).isEmpty()) {
+            return Optional.of(set.name() + " needs another running host"
+                    + (set.zones().isEmpty() ? "" : " in the zones " + set.zones()) + " with room for a member.");
+        }
+        return set.members().stream()
+                .filter(member -> !state.isOn(member, host)
+                        && state.hostOf(member).isPresent()
+                        && !primary.view().isCaughtUp(member))
+                .findFirst()
+                .map(member -> set.name() + " waits for " + member + " to catch up or to be rebuilt.");
+    }
+
+    private void problem(String code, String title, String detail, String command) {
+        problems.add(new Document("code", code)
+                .append("title", title)
+                .append("detail", detail)
+                .append("command", command));
+    }
+}

@@ -1,0 +1,92 @@
+package io.ostraka.sharding.hosts;
+
+import io.ostraka.replicaset.MemberChange;
+import io.ostraka.replicaset.PrimaryView;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * The config server primary's reply to a {@link HostReport}.
+ *
+ * @param hosts the addresses of all hosts, through which one that was away finds the config servers
+ * @param removed whether {@code removeHost} has completed for this host
+ * @param sets the replica sets of which the host has data or must run a member
+ * @param changing whether one of those is taking a step, so that the host should report more often
+ */
+@NullMarked
+public record HostOrders(
+        String cluster, String configServers, List<String> hosts, boolean removed, List<Order> sets, boolean changing) {
+    /**
+     * The orders for one replica set.
+     *
+     * @param address where the host must run a member; null if it should have none
+     * @param initiate whether the host must initiate the replica set
+     * @param change what its primary must do, as step number {@code step}
+     */
+    public record Order(
+            String set,
+            boolean config,
+            @Nullable String address,
+            boolean initiate,
+            boolean retired,
+            @Nullable String primary,
+            int step,
+            @Nullable MemberChange change) {}
+
+    public Optional<Order> of(String set) {
+        return sets.stream().filter(order -> order.set().equals(set)).findFirst();
+    }
+
+    /** Returns the orders for the sender of a report. It gets at most one new member at a time, the most urgent first. */
+    public static HostOrders to(HostReport report, HostsState state, String configServers) {
+        HostRow host = state.host(report.address()).row();
+        boolean receiving = report.members().stream().anyMatch(state::isReceiving);
+        List<Order> orders = new ArrayList<>();
+        Comparator<ManagedSet> urgency = Comparator.comparing((ManagedSet set) -> !set.config())
+                .thenComparing(set -> set.members().stream().noneMatch(member -> state.isOn(member, host)));
+        for (ManagedSet set : state.sets().stream().sorted(urgency).toList()) {
+            Optional<String> address = set.assigned().stream()
+                    .filter(member -> state.isOn(member, host))
+                    .findFirst();
+            Optional<PrimaryView> view = state.view(set);
+            boolean present = report.member(set.name()).isPresent();
+            boolean initiate =
+                    set.state() == ManagedSet.State.NEW && host.hostId().equals(set.founder());
+            if (address.isPresent() && !present && !initiate) {
+                address = receiving || view.isEmpty() ? Optional.empty() : address;
+                receiving |= address.isPresent();
+            }
+            if (address.isPresent()
+                    || present
+                    || report.kept().stream().anyMatch(kept -> kept.set().equals(set.name()))) {
+                ManagedSet.Step step = set.step();
+                orders.add(new Order(
+                        set.name(),
+                        set.config(),
+                        address.orElse(null),
+                        initiate,
+                        !set.isLive(),
+                        view.map(PrimaryView::primary).orElse(null),
+                        set.steps(),
+                        step == null ? null : step.change()));
+            }
+        }
+        return new HostOrders(
+                host.cluster(),
+                configServers,
+                state.hosts().stream()
+                        .filter(other -> !other.isRemoved())
+                        .map(HostsState.Host::address)
+                        .toList(),
+                host.state() == HostRow.State.REMOVED,
+                orders,
+                state.sets().stream()
+                        .filter(state::isProgressing)
+                        .anyMatch(set ->
+                                orders.stream().anyMatch(order -> order.set().equals(set.name()))));
+    }
+}

@@ -1,0 +1,115 @@
+package io.ostraka.sharding.hosts;
+
+import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.sharding.hosts.HostsState.Host;
+import io.ostraka.sharding.hosts.ManagedSet.State;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.List;
+import java.util.Optional;
+import java.util.Set;
+import java.util.function.BiFunction;
+import java.util.stream.Collectors;
+import java.util.stream.IntStream;
+import org.jspecify.annotations.NullMarked;
+
+/** The pure function from the state of a cluster of hosts to its next steps. */
+@NullMarked
+public final class HostPlanner {
+    private static final String SHARD_PREFIX = "shard";
+
+    private final HostsState state;
+    private final List<ManagedSet> sets;
+    private final HostLoads loads;
+
+    private HostPlanner(HostsState state) {
+        this.state = state;
+        sets = new ArrayList<>(new StepProgress(state).follow());
+        sets.sort(Comparator.comparing((ManagedSet set) -> !set.config())
+                .thenComparingInt(
+                        set -> state.view(set).map(PrimaryView::caughtUp).orElse(0)));
+        loads = new HostLoads(state, sets);
+    }
+
+    /** Returns the replica sets that must be stored. {@code formerNames} are those of the cluster from which this was restored. */
+    public static List<ManagedSet> plan(HostsState state, Set<String> formerNames) {
+        HostPlanner planner = new HostPlanner(state);
+        planner.addShards(formerNames);
+        boolean massOutage = state.isMassOutage();
+        planner.planEach((set, each) -> each.repair(massOutage)
+                .or(() -> Optional.of(set.withState(State.READY))
+                        .filter(_ -> set.state() == State.GROWING && !each.canGrow())));
+        planner.planEach((_, each) -> each.evacuate());
+        boolean unsettled = massOutage || state.expectsRepairs();
+        planner.planEach((set, each) -> unsettled || set.state() != State.ACTIVE ? Optional.empty() : each.improve());
+        Set<ManagedSet> stored = Set.copyOf(state.sets());
+        return planner.sets.stream().filter(set -> !stored.contains(set)).toList();
+    }
+
+    private void planEach(BiFunction<ManagedSet, SetPlanner, Optional<ManagedSet>> rule) {
+        sets.replaceAll(set -> {
+            Optional<ManagedSet> next = state.view(set)
+                    .filter(_ -> set.isLive() && set.step() == null)
+                    .flatMap(view -> rule.apply(set, new SetPlanner(state, loads, set, view)));
+            next.ifPresent(changed -> loads.replace(set, changed));
+            return next.orElse(set);
+        });
+    }
+
+    /** Counts the shards of absent hosts but not their requests, so a replacement for a lost host adds no shard. */
+    private void addShards(Set<String> formerNames) {
+        List<Host> present = state.hosts().stream()
+                .filter(host -> host.isUp() && host.isActive() && host.metNewest())
+                .toList();
+        Set<String> known = sets.stream().map(ManagedSet::name).collect(Collectors.toSet());
+        // After a restore, a shard is recorded only once its host has joined and it has a primary.
+        long unrecorded = state.shards().keySet().stream()
+                .filter(name -> !known.contains(name) && (formerNames.contains(name) || isReported(name)))
+                .count();
+        long missing = Math.min(
+                        present.stream().mapToInt(host -> host.row().shards()).sum(),
+                        // Three copies of each shard and of the config servers must fit.
+                        Math.max(ManagedSet.VOTERS, present.size()) * HostRow.MAX_MEMBERS / ManagedSet.VOTERS - 1)
+                - sets.stream().filter(set -> set.isLive() && !set.config()).count()
+                - unrecorded;
+        for (long i = 0; i < missing; i++) {
+            present.stream()
+                    .filter(host -> loads.wantsHome(host) && loads.hasFreePort(host))
+                    .min(Comparator.comparingDouble(loads::costOfHome))
+                    .ifPresent(home -> {
+                        ManagedSet set = new ManagedSet(
+                                unusedName(formerNames),
+                                state.cluster(),
+                                false,
+                                State.NEW,
+                                home.row().hostId(),
+                                home.address(),
+                                home.row().zones(),
+                                List.of(loads.freeAddress(home)),
+                                0,
+                                null,
+                                null);
+                        sets.add(set);
+                        loads.add(set);
+                    });
+        }
+    }
+
+    private boolean isReported(String name) {
+        return state.hosts().stream()
+                .flatMap(host -> host.members().stream())
+                .anyMatch(member -> member.set().equals(name));
+    }
+
+    private String unusedName(Set<String> formerNames) {
+        Set<String> used = sets.stream().map(ManagedSet::name).collect(Collectors.toSet());
+        return IntStream.iterate(0, number -> number + 1)
+                .mapToObj(number -> SHARD_PREFIX + number)
+                .filter(name -> !used.contains(name)
+                        && !formerNames.contains(name)
+                        && !state.shards().containsKey(name)
+                        && !isReported(name))
+                .findFirst()
+                .orElseThrow();
+    }
+}

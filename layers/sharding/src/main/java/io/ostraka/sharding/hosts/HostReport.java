@@ -1,0 +1,87 @@
+package io.ostraka.sharding.hosts;
+
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.PrimaryView;
+import java.util.List;
+import java.util.Optional;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * What a host tells the config server primary, about once a second. The reply is {@link HostOrders}.
+ *
+ * @param cluster null until the host has joined
+ * @param kept the data of former members that the host has not deleted
+ */
+@NullMarked
+public record HostReport(
+        String address,
+        String hostId,
+        @Nullable String cluster,
+        String version,
+        String locality,
+        List<String> zones,
+        int shards,
+        List<Local> members,
+        List<Kept> kept) {
+    public static final String COMMAND = "_configsvrHostReport";
+
+    /** The internal command with which a host's router returns its {@link Identity}. */
+    public static final String IDENTIFY = "_ostrakaHost";
+
+    /**
+     * Who a host is.
+     *
+     * @param configServers the connection string, once the host belongs to a cluster that others can join
+     * @param initializing whether {@code ostraka init} is creating a cluster on it
+     */
+    public record Identity(
+            String hostId,
+            @Nullable String cluster,
+            @Nullable String configServers,
+            boolean initializing) {}
+
+    /**
+     * A member on the host.
+     *
+     * @param state its state in {@code rs.status()}, or DOWN
+     * @param stateMillis how long it has had that state
+     * @param error why it has stopped
+     * @param failedEntry whether it has stopped at a log entry that it cannot apply
+     * @param leading present on a primary
+     */
+    public record Local(
+            String set,
+            boolean config,
+            String address,
+            MemberState state,
+            long stateMillis,
+            @Nullable String error,
+            boolean failedEntry,
+            @Nullable Leading leading) {
+        /** An empty member that no primary has contacted for this long does not delay other copies. */
+        private static final long FIRST_CONTACT_MILLIS = 30_000;
+
+        boolean isReceivingCopy() {
+            return state == MemberState.STARTUP2
+                    || (stateMillis < FIRST_CONTACT_MILLIS
+                            && (state == MemberState.STARTUP || (state == MemberState.DOWN && error == null)));
+        }
+    }
+
+    /**
+     * What a primary knows.
+     *
+     * @param finishedStep the number of the last step that it has completed
+     * @param blocker why the current step makes no progress
+     */
+    public record Leading(
+            PrimaryView view, int finishedStep, @Nullable String blocker, long blockedMillis) {}
+
+    /** The directory of a former member, and why it is still there. */
+    public record Kept(String set, String directory, String reason) {}
+
+    Optional<Local> member(String set) {
+        return members.stream().filter(member -> member.set().equals(set)).findFirst();
+    }
+}

@@ -1,0 +1,57 @@
+package io.ostraka.sharding.hosts;
+
+import java.util.List;
+import java.util.stream.IntStream;
+import org.bson.codecs.pojo.annotations.BsonId;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * A document of {@code config.hosts}.
+ *
+ * @param address of the host's router; its members use the next {@link #MAX_MEMBERS} ports
+ * @param hostId changes when the host's directory is emptied
+ * @param cluster the ID that {@code ostraka init} or a restore has given to the hosts
+ * @param shards the number of shards that the host asks for
+ */
+@NullMarked
+public record HostRow(
+        @BsonId String address,
+        String hostId,
+        String cluster,
+        String locality,
+        List<String> zones,
+        int shards,
+        State state) {
+    public static final String COLLECTION = "hosts";
+    public static final int MAX_MEMBERS = 19;
+
+    /** Whether an operator has asked for the host's removal. */
+    public enum State {
+        ACTIVE,
+        DRAINING,
+        REMOVED
+    }
+
+    public HostRow with(State next) {
+        return new HostRow(address, hostId, cluster, locality, zones, shards, next);
+    }
+
+    /** Returns the addresses at which the members of a host can listen. */
+    public static List<String> memberAddresses(String host) {
+        int port = port(host);
+        String name = host.substring(0, host.lastIndexOf(':') + 1);
+        return IntStream.rangeClosed(port + 1, port + MAX_MEMBERS)
+                .mapToObj(each -> name + each)
+                .toList();
+    }
+
+    public static int port(String address) {
+        return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
+    }
+
+    /** Whether another host on the same machine would use one of this host's ports. */
+    public boolean overlaps(String other) {
+        return memberAddresses(address).contains(other)
+                || memberAddresses(other).contains(address);
+    }
+}

@@ -1,0 +1,398 @@
+package io.ostraka.server.host;
+
+import io.ostraka.command.admin.Health;
+import io.ostraka.command.admin.MonitoredProcess;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.bson.Records;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Async;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskRunner;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.server.process.RoleOptions;
+import io.ostraka.server.process.RouterProcess;
+import io.ostraka.server.process.ServerGroup;
+import io.ostraka.server.process.StartParameters;
+import io.ostraka.server.process.Version;
+import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.sharding.hosts.HostRow;
+import io.ostraka.storage.StorageResources;
+import io.ostraka.wire.common.ProcessHooks;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.locks.ReentrantLock;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** One process of a cluster: a router, and the members that the config servers have placed here. Thread-safe. */
+@NullMarked
+public final class Host implements AutoCloseable {
+    private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
+    private static final Duration KEPT_DATA_INTERVAL = Duration.ofSeconds(3);
+    private static final long RESTART_CHECK_MILLIS = 6_000;
+
+    /** What a client may run on a host that has no cluster. */
+    private static final Set<String> WITHOUT_CLUSTER = Set.of(
+            "buildInfo",
+            "connectionStatus",
+            "endSessions",
+            "getCmdLineOpts",
+            "getLog",
+            "getParameter",
+            "hello",
+            "hostInfo",
+            "isMaster",
+            "ping",
+            "serverStatus",
+            "shutdown");
+
+    private final HostSettings settings;
+    private final HostDirectory directory;
+    private final ServerGroup servers;
+    private final Peers peers;
+    private final KeptData kept;
+    private final ClusterInit init = new ClusterInit(this);
+    private final HostReporter reporter;
+    private final TaskRunner runner;
+    private final TaskScope tasks;
+    private final Task reporting;
+    private final Map<String, HostedMember> members = new ConcurrentHashMap<>();
+    private CompletableFuture<Optional<String>> restartCheck = CompletableFuture.completedFuture(Optional.empty());
+    private final ReentrantLock changing = new ReentrantLock();
+    private volatile StartParameters memberParameters = StartParameters.DEFAULT;
+    private volatile boolean closed;
+
+    private Host(HostSettings settings, HostDirectory directory) {
+        this.settings = settings;
+        this.directory = directory;
+        servers = new ServerGroup(StorageResources.openForHost(settings.storage(), settings.directory()));
+        peers = new Peers(settings.process());
+        kept = new KeptData(settings.directory(), peers);
+        reporter = new HostReporter(this);
+        runner = new TaskRunner(settings.clock());
+        tasks = runner.newScope();
+        reporting = tasks.task("host-report");
+    }
+
+    /**
+     * Starts a host. Its router accepts connections when this returns, and its members open in the background.
+     *
+     * @throws StartRefused if the port cannot be listened on
+     * @throws FolderRefused if the directory cannot be used
+     */
+    public static Host start(HostSettings settings) {
+        HostDirectory directory = HostDirectory.open(
+                settings.directory(), settings.address(), settings.process().ids());
+        Host host = null;
+        try {
+            host = new Host(settings, directory);
+            host.open();
+            return host;
+        } catch (RuntimeException e) {
+            try (Host _ = host;
+                    HostDirectory _ = host == null ? directory : null) { // A failure to close must not hide the cause.
+                throw e;
+            }
+        }
+    }
+
+    private void open() {
+        HostParameters.Started<?> tried = HostParameters.tryOnMember(settings, servers.resources());
+        memberParameters = tried.parameters();
+        HostParameters.Started<RouterProcess> started =
+                HostParameters.start(settings.process().parameters(), this::startRouter);
+        RouterProcess router = servers.add(started.server());
+        tried.unknown().forEach((name, error) -> {
+            if (started.unknown().containsKey(name)) {
+                throw error;
+            }
+        });
+        router.router().dispatcher().gateClientsWith((command, _, _, execution) -> {
+            if (directory.file().cluster() == null && !WITHOUT_CLUSTER.contains(command)) {
+                throw ErrorCode.NOT_YET_INITIALIZED.because(
+                        "This host has not joined a cluster. Run 'ostraka init' to create one, or see the host's log.");
+            }
+            return execution.get();
+        });
+        router.router().health().add(this::problem);
+        router.router().health().setRestartCheck(this::whyNotRestartable);
+        startStoredMembers();
+        reporting.start(Trigger.NOW, reporter);
+        tasks.task("kept-data").onPlatformThread().start(Trigger.NOW, operation -> {
+            try {
+                kept.deleteRedundant(orders(), operation);
+                return Trigger.after(KEPT_DATA_INTERVAL);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+    }
+
+    private RouterProcess startRouter(StartParameters parameters) {
+        // Until the host has joined, the router looks for config servers where an init would start one.
+        String configServers = Objects.requireNonNullElse(
+                directory.file().configServers(),
+                ClusterInit.CONFIG_SET + "/"
+                        + HostRow.memberAddresses(settings.address()).getFirst());
+        Command<?> identify = CommandSpec.internal(HostReport.IDENTIFY, CommandRequirements.Kind.CONTROL, Fields::own)
+                .handle((_, _) -> Records.encode(identity()));
+        return RouterProcess.start(
+                settings.server(
+                        settings.address(),
+                        "",
+                        new BsonDocument(),
+                        parameters,
+                        settings.process().hooks()),
+                configServers,
+                Optional.of(HostDirectory.own(settings.directory())),
+                List.of(identify, init.command()));
+    }
+
+    private HostReport.Identity identity() {
+        HostFile file = directory.file();
+        return new HostReport.Identity(
+                directory.hostId(),
+                file.cluster(),
+                file.initializing() ? null : file.configServers(),
+                file.initializing() || init.isRunning());
+    }
+
+    /** Opens a member through the usual startup path. Its failure ends the process only if the whole JVM is affected. */
+    MemberProcess open(HostFile.Member member, Path folder) {
+        MemberProcess.Settings own = settings.member(member, folder, servers.resources());
+        return servers.start(
+                settings.server(
+                        member.address(),
+                        Objects.requireNonNull(directory.file().cluster()),
+                        RoleOptions.member(own)
+                                .with(HostRow.port(member.address()))
+                                .parsed(),
+                        memberParameters,
+                        new MemberHooks(settings.process().hooks())),
+                own);
+    }
+
+    private record MemberHooks(ProcessHooks process) implements ProcessHooks {
+        @Override
+        public void rotateLog() {
+            process.rotateLog();
+        }
+
+        @Override
+        public void rotateCertificates(String message) {
+            process.rotateCertificates(message);
+        }
+
+        @Override
+        public void verbosity(String component, int level) {
+            process.verbosity(component, level);
+        }
+
+        @Override
+        public void shutdown(boolean force) {
+            process.shutdown(force);
+        }
+
+        @Override
+        public void failed(Throwable cause) {
+            for (Throwable each = cause; each != null; each = each.getCause()) {
+                if (each instanceof OutOfMemoryError) {
+                    process.failed(cause);
+                }
+            }
+        }
+    }
+
+    void startStoredMembers() {
+        changing.lock();
+        try {
+            for (HostFile.Member member : directory.file().members()) {
+                if (!closed && !members.containsKey(member.set())) {
+                    HostedMember hosted = new HostedMember(this, member, runner.newScope());
+                    members.put(member.set(), hosted);
+                    hosted.start();
+                }
+            }
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    void forget(String set) {
+        changing.lock();
+        try {
+            directory.update(file -> file.without(set));
+            members.remove(set);
+        } finally {
+            changing.unlock();
+        }
+    }
+
+    HostReport report() {
+        return new HostReport(
+                settings.address(),
+                directory.hostId(),
+                directory.file().cluster(),
+                Version.PROGRAM,
+                settings.locality(),
+                settings.zones(),
+                settings.shards(),
+                members.values().stream().map(HostedMember::report).toList(),
+                kept.list());
+    }
+
+    /** Stores the cluster and the new members before any of them starts. */
+    void obey(HostOrders orders) {
+        boolean joins = directory.file().cluster() == null;
+        servers.routers().getFirst().router().useConfigServers(orders.configServers());
+        directory.update(file -> {
+            if (file.cluster() != null && !file.cluster().equals(orders.cluster())) {
+                throw ErrorCode.ILLEGAL_OPERATION.because(
+                        "The config servers at %s belong to another cluster.", orders.configServers());
+            }
+            HostFile next =
+                    file.inCluster(orders.cluster(), file.initializing(), orders.configServers(), orders.hosts());
+            for (HostOrders.Order order : orders.sets()) {
+                String address = order.address();
+                if (address != null && next.member(order.set()).isEmpty()) {
+                    next = next.with(new HostFile.Member(order.set(), order.config(), address, order.initiate()));
+                }
+            }
+            return next;
+        });
+        if (joins) {
+            LogEvent.log(
+                    LOG.atInfo(),
+                    20_012_506,
+                    "This host has joined the cluster of {configServers}",
+                    orders.configServers());
+        }
+        startStoredMembers();
+    }
+
+    private Optional<Health.Problem> problem() {
+        if (reporter.isRemoved()) {
+            return Optional.of(
+                    Health.Problem.notReady("hostRemoved", "This host was removed from its cluster. Stop it."));
+        }
+        return directory.file().cluster() == null
+                ? Optional.of(
+                        Health.Problem.notReady("notJoined", "This host has not joined a cluster. Its log says why."))
+                : Optional.empty();
+    }
+
+    /** Returns why a restart would now cost a replica set its majority. Concurrent callers share one check, as they need no login. */
+    public Optional<String> whyNotRestartable() {
+        return sharedRestartCheck().join();
+    }
+
+    private synchronized CompletableFuture<Optional<String>> sharedRestartCheck() {
+        if (restartCheck.isDone()) {
+            restartCheck = Async.supply("restart-check", this::checkRestart);
+        }
+        return restartCheck;
+    }
+
+    private Optional<String> checkRestart() {
+        Operation operation =
+                Operation.ofProcess("restartable", "admin", Deadline.in(settings.clock(), RESTART_CHECK_MILLIS));
+        long needed = Peers.inParallel(
+                        List.copyOf(members.values()), tasks.operation(), member -> member.isDispensable(operation))
+                .stream()
+                .filter(dispensable -> !dispensable)
+                .count();
+        return needed == 0
+                ? Optional.empty()
+                : Optional.of(
+                        "Without this host, " + needed + " of its replica sets would have no caught-up majority.");
+    }
+
+    public List<MonitoredProcess> monitored() {
+        return servers.monitored();
+    }
+
+    /** Returns the running member of a replica set. */
+    public Optional<MemberProcess> memberOf(String set) {
+        return member(set).flatMap(HostedMember::running);
+    }
+
+    Optional<HostedMember> member(String set) {
+        return Optional.ofNullable(members.get(set));
+    }
+
+    List<String> hints() {
+        return settings.join().stream()
+                .filter(hint -> !hint.equals(settings.address()))
+                .toList();
+    }
+
+    Optional<HostOrders> orders() {
+        return reporter.orders();
+    }
+
+    void reportSoon() {
+        reporting.wake();
+    }
+
+    HostSettings settings() {
+        return settings;
+    }
+
+    HostDirectory directory() {
+        return directory;
+    }
+
+    ServerGroup servers() {
+        return servers;
+    }
+
+    Peers peers() {
+        return peers;
+    }
+
+    KeptData kept() {
+        return kept;
+    }
+
+    /** Hands over all primaries, and then stops the router and the members. */
+    @Override
+    public void close() {
+        changing.lock();
+        try {
+            if (closed) {
+                return;
+            }
+            closed = true;
+        } finally {
+            changing.unlock();
+        }
+        servers.handOver();
+        tasks.close();
+        List.copyOf(members.values()).forEach(HostedMember::stopTasks);
+        servers.stopRouters();
+        servers.handOver(); // A home host can have got a primary back meanwhile.
+        peers.close();
+        servers.close();
+        directory.close();
+    }
+}

@@ -1,0 +1,375 @@
+package io.ostraka.server.host;
+
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.file.Durable;
+import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Clock;
+import io.ostraka.replicaset.MemberChange;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.replicaset.RaftFolder;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.sharding.hosts.HostsState;
+import io.ostraka.storage.StorageFailure;
+import io.ostraka.storage.directory.FolderRefused;
+import io.ostraka.storage.directory.Stamp;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
+
+/** Keeps one member of a host running, leads its steps while it is primary, and retires it once it was removed. Thread-safe. */
+@NullMarked
+final class HostedMember {
+    private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
+    private static final Duration INTERVAL = Duration.ofSeconds(1);
+    private static final Duration BUSY_INTERVAL = Duration.ofMillis(100);
+    private static final long MAX_BACKOFF_MILLIS = 60_000;
+    private static final long INITIATE_TIMEOUT_MILLIS = 30_000;
+
+    /** A reconfiguration returns after this time, and the primary continues a longer initial sync by itself. */
+    private static final long CHANGE_TIMEOUT_MILLIS = 10_000;
+
+    private record Since<T>(T value, long nanos) {}
+
+    private final Host host;
+    private final String set;
+    private final String address;
+    private final boolean config;
+    private final Path folder;
+    private final Clock clock;
+    private final TaskScope tasks;
+    private final Task supervisor;
+    private final Task viewer;
+    private final Task mover;
+
+    private volatile @Nullable MemberProcess process;
+    private volatile @Nullable String error;
+    private volatile boolean failedEntry;
+    private volatile Since<MemberState> state;
+    private volatile @Nullable Since<PrimaryView> view;
+    private volatile @Nullable Since<String> blocker;
+    private volatile int finishedStep;
+    private int currentStep;
+    private long backoffMillis;
+    private long openedNanos;
+    private long reopenNanos;
+
+    HostedMember(Host host, HostFile.Member member, TaskScope tasks) {
+        this.host = host;
+        this.tasks = tasks;
+        set = member.set();
+        address = member.address();
+        config = member.config();
+        folder = HostDirectory.member(host.directory().root(), set);
+        clock = host.settings().clock();
+        reopenNanos = clock.nanos();
+        state = new Since<>(MemberState.DOWN, clock.nanos());
+        supervisor = tasks.task("supervise-" + set).onPlatformThread();
+        viewer = tasks.task("view-" + set);
+        mover = tasks.task("move-" + set);
+    }
+
+    void start() {
+        supervisor.start(Trigger.NOW, operation -> {
+            try {
+                return supervise(operation);
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
+        viewer.start(Trigger.NOW, operation -> {
+            refreshView(operation);
+            return pause();
+        });
+        mover.start(Trigger.NOW, operation -> {
+            advanceStep(operation);
+            return pause();
+        });
+    }
+
+    private Trigger pause() {
+        return Trigger.after(order().map(HostOrders.Order::change).isPresent() ? BUSY_INTERVAL : INTERVAL);
+    }
+
+    private Optional<HostOrders.Order> order() {
+        return host.orders().flatMap(orders -> orders.of(set));
+    }
+
+    Optional<MemberProcess> running() {
+        return Optional.ofNullable(process).filter(found -> found.failure().isEmpty());
+    }
+
+    private Trigger supervise(Operation operation) throws IOException {
+        MemberProcess current = process;
+        if (current != null && current.failure().isPresent()) {
+            fail(current.failure().orElseThrow());
+            close();
+        }
+        if (retireIfRemoved(operation)) {
+            tasks.end();
+            return Trigger.DONE;
+        }
+        if (process == null && clock.nanos() - reopenNanos >= 0) {
+            open();
+        }
+        if (process != null && millisSince(openedNanos) > MAX_BACKOFF_MILLIS) {
+            backoffMillis = 0;
+        }
+        failedEntry = backoffMillis > 0 && MemberProcess.hasFailedEntry(folder);
+        initiateIfOrdered(operation);
+        return Trigger.after(INTERVAL);
+    }
+
+    private void open() {
+        try {
+            var _ = Durable.createDirectories(folder);
+            MemberProcess opened = host.open(host.directory().file().member(set).orElseThrow(), folder);
+            process = opened;
+            error = null;
+            openedNanos = clock.nanos();
+            opened.member().set().group().watch(viewer::wake);
+        } catch (IOException | RuntimeException e) {
+            fail(e);
+        }
+    }
+
+    private void fail(Throwable cause) {
+        error = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
+        backoffMillis = Math.clamp(2 * backoffMillis, INTERVAL.toMillis(), MAX_BACKOFF_MILLIS);
+        reopenNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
+        LogEvent.log(
+                LOG.atError(),
+                20_012_504,
+                "The member of {replicaSet} is down, and will be reopened in {seconds} s: {reason}",
+                set,
+                backoffMillis / 1_000,
+                error);
+    }
+
+    private void close() {
+        MemberProcess current = process;
+        if (current != null) {
+            host.servers().stop(current);
+            process = null;
+        }
+    }
+
+    /** The stored flag goes before any other member can join, so an emptied directory never founds the replica set again. */
+    private void initiateIfOrdered(Operation operation) {
+        HostFile.Member stored = host.directory().file().member(set).orElseThrow();
+        ReplicaSet replicaSet = running().map(found -> found.member().set()).orElse(null);
+        if (replicaSet != null && stored.initiate()) {
+            try {
+                replicaSet
+                        .changes()
+                        .initiate(
+                                Optional.empty(),
+                                operation.task("replSetInitiate", Deadline.in(clock, INITIATE_TIMEOUT_MILLIS)));
+            } catch (CommandException e) {
+                if (e.code() != ErrorCode.ALREADY_INITIALIZED) {
+                    throw e;
+                }
+            }
+            host.directory().update(file -> file.with(new HostFile.Member(set, config, address, false)));
+            viewer.wake();
+        }
+    }
+
+    /** A replica set that was recovered or copied is left alone until an operator has attached it. */
+    Optional<ReplicaSet> led() {
+        return running()
+                .filter(found -> found.member().isLeader())
+                .map(found -> found.member().set())
+                .filter(found -> found.identity().isAttached())
+                .filter(_ -> host.directory()
+                        .file()
+                        .member(set)
+                        .filter(member -> !member.initiate())
+                        .isPresent());
+    }
+
+    private void refreshView(Operation operation) {
+        Since<PrimaryView> before = view;
+        // A report must not pair a finished step with a view from before it.
+        int finished = finishedStep;
+        try {
+            Since<PrimaryView> now = led().map(found -> new Since<>(PrimaryView.read(found, operation), clock.nanos()))
+                    .orElse(null);
+            synchronized (this) {
+                view = finished == finishedStep ? now : view;
+            }
+            if (before == null && now != null) {
+                host.reportSoon();
+            }
+        } catch (CommandException e) {
+            operation.checkAlive();
+            view = null;
+        }
+    }
+
+    private void advanceStep(Operation operation) {
+        HostOrders.Order order = order().orElse(null);
+        ReplicaSet replicaSet = led().orElse(null);
+        if (order == null || replicaSet == null) {
+            return;
+        }
+        if (order.step() != currentStep) {
+            currentStep = order.step();
+            blocker = null;
+        }
+        MemberChange change = order.change();
+        if (change == null || order.step() == finishedStep) {
+            return;
+        }
+        try {
+            Operation limited = operation.task("replSetReconfig", Deadline.in(clock, CHANGE_TIMEOUT_MILLIS));
+            PrimaryView current = PrimaryView.read(replicaSet, limited);
+            if (change.advance(replicaSet, current, limited)) {
+                synchronized (this) {
+                    view = new Since<>(current, clock.nanos());
+                    finishedStep = order.step();
+                }
+                host.reportSoon();
+            }
+            blocker = null;
+        } catch (CommandException e) {
+            operation.checkAlive();
+            Since<String> before = blocker;
+            blocker = new Since<>(String.valueOf(e.getMessage()), before == null ? clock.nanos() : before.nanos());
+        }
+    }
+
+    /** Moves the data away if the replica set is retired, or if its primary confirms that this member is not in it. */
+    private boolean retireIfRemoved(Operation operation) throws IOException {
+        HostOrders.Order order = order().orElse(null);
+        if (order == null) {
+            return false;
+        }
+        boolean assigned = address.equals(order.address());
+        Optional<ReplicaSet> opened = running().map(found -> found.member().set());
+        boolean empty =
+                opened.filter(found -> found.state() == MemberState.STARTUP).isPresent();
+        boolean follows =
+                opened.filter(found -> found.catchUp().obstacle().isEmpty()).isPresent();
+        boolean mayHaveData = opened.isPresent() ? !empty : RaftFolder.hasLog(folder);
+        if (!order.retired() && ((assigned && (follows || !mayHaveData)) || !isRemoved(order, assigned, operation))) {
+            return false;
+        }
+        close();
+        if (Files.exists(folder)) {
+            boolean worthless = (empty || Directories.list(folder, ".*").isEmpty())
+                    && !RaftFolder.hasLog(folder)
+                    && Directories.list(folder, "ostraka\\.(damaged|diverged).*")
+                            .isEmpty();
+            host.kept()
+                    .take(
+                            set,
+                            folder,
+                            host.settings().process().ids().objectId().toHexString(),
+                            worthless);
+        }
+        host.forget(set);
+        return true;
+    }
+
+    private boolean isRemoved(HostOrders.Order order, boolean assigned, Operation operation) throws IOException {
+        String primary = order.primary();
+        if (primary == null || primary.equals(address)) {
+            return false;
+        }
+        try {
+            String id = Stamp.isIn(folder) ? Stamp.read(folder).memberId().toString() : "";
+            Predicate<PrimaryView> lacksMember = found -> !found.ids().contains(id)
+                    && (assigned || found.member(address).isEmpty());
+            // The first request saves the primary a write while this member is only behind.
+            return lacksMember.test(host.peers().view(set, primary, operation))
+                    && lacksMember.test(host.peers().confirmedView(set, primary, operation));
+        } catch (CommandException e) {
+            operation.checkAlive();
+            return false;
+        } catch (FolderRefused unreadableId) {
+            return !assigned
+                    && host.peers()
+                            .confirmedView(set, primary, operation)
+                            .member(address)
+                            .isEmpty();
+        }
+    }
+
+    /** Whether the replica set would keep a caught-up majority if this member stopped now. */
+    boolean isDispensable(Operation operation) {
+        Optional<String> primary = running()
+                .flatMap(found -> found.member().set().primary())
+                .or(() -> order().map(HostOrders.Order::primary));
+        try {
+            return primary.map(found -> host.peers().view(set, found, operation))
+                    .map(found -> found.member(address).isEmpty() || found.keepsMajorityWithout(address))
+                    .orElse(false);
+        } catch (CommandException e) {
+            return false;
+        }
+    }
+
+    synchronized HostReport.Local report() {
+        MemberState now = currentState();
+        if (now != state.value()) {
+            state = new Since<>(now, clock.nanos());
+        }
+        Since<PrimaryView> latest = view;
+        Since<String> blocked = blocker;
+        return new HostReport.Local(
+                set,
+                config,
+                address,
+                now,
+                millisSince(state.nanos()),
+                error,
+                failedEntry,
+                latest == null || now != MemberState.PRIMARY || millisSince(latest.nanos()) > HostsState.AWAY_MILLIS
+                        ? null
+                        : new HostReport.Leading(
+                                latest.value(),
+                                finishedStep,
+                                // A new member needs a moment to start.
+                                blocked == null || millisSince(blocked.nanos()) < HostsState.AWAY_MILLIS
+                                        ? null
+                                        : blocked.value(),
+                                blocked == null ? 0 : millisSince(blocked.nanos())));
+    }
+
+    private MemberState currentState() {
+        try {
+            return running().map(found -> found.member().set().state()).orElse(MemberState.DOWN);
+        } catch (CommandException | StorageFailure closingOrFailing) {
+            return MemberState.DOWN;
+        }
+    }
+
+    private long millisSince(long nanos) {
+        return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - nanos);
+    }
+
+    void stopTasks() {
+        tasks.close();
+    }
+}

@@ -1,0 +1,145 @@
+package io.ostraka.server.host;
+
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Records;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Async;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.replicaset.MemberRequests;
+import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.server.process.ProcessSettings;
+import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
+import io.ostraka.wire.transport.FrameBounds;
+import io.ostraka.wire.transport.Sockets;
+import java.util.Collection;
+import java.util.List;
+import java.util.concurrent.CompletableFuture;
+import java.util.function.Function;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/** Sends a host's requests to other hosts, to the config servers and to primaries. Thread-safe. */
+@NullMarked
+final class Peers implements AutoCloseable {
+    private static final long TIMEOUT_MILLIS = 2_000;
+    private static final long VIEW_TIMEOUT_MILLIS = 5_000;
+
+    /** Longer than the config servers take to try the address of a joining host. */
+    private static final long REPORT_TIMEOUT_MILLIS = 4_000;
+
+    /** The identity of a host, or why it gave none. */
+    record Answer(
+            String address,
+            HostReport.@Nullable Identity identity,
+            @Nullable CommandException error) {}
+
+    private final ClusterClient client;
+    private volatile String lastPrimary = "";
+
+    Peers(ProcessSettings process) {
+        client = new ClusterClient(new ClusterClient.Parts(
+                process.network().isPresent()
+                        ? process.network().get()
+                        : new Sockets(
+                                FrameBounds.DEFAULT,
+                                process.clock(),
+                                process.security().tls()),
+                process.key(),
+                new HybridClock(process.clock()),
+                process.clock(),
+                process.ids(),
+                process.limits().client()));
+    }
+
+    /** Asks several hosts at once who they are. */
+    List<Answer> identify(Collection<String> hosts, Operation operation) {
+        return inParallel(hosts, operation, host -> {
+            try {
+                BsonDocument reply = call(
+                        client,
+                        host,
+                        new BsonDocument(HostReport.IDENTIFY, new BsonInt32(1)),
+                        TIMEOUT_MILLIS,
+                        operation);
+                return new Answer(host, Records.decode(HostReport.Identity.class, reply), null);
+            } catch (CommandException e) {
+                return new Answer(host, null, e);
+            }
+        });
+    }
+
+    static <T, R> List<R> inParallel(Collection<T> inputs, Operation operation, Function<T, R> work) {
+        return inputs.stream().map(input -> Async.supply("host-request", () -> work.apply(input))).toList().stream()
+                .map(operation::await)
+                .toList();
+    }
+
+    /** Sends a report to the config server primary. It finds a new one at once, because a silent one would make this host seem away. */
+    HostOrders report(HostReport report, String configServers, Operation operation) {
+        BsonDocument command = new BsonDocument(HostReport.COMMAND, Records.encode(report));
+        List<String> members = ReplicaSetClient.hostsOf(configServers);
+        String primary = members.contains(lastPrimary) ? lastPrimary : findPrimary(members, operation);
+        lastPrimary = "";
+        long timeout = report.cluster() == null ? REPORT_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
+        HostOrders orders = Records.decode(HostOrders.class, call(client, primary, command, timeout, operation));
+        lastPrimary = primary;
+        return orders;
+    }
+
+    private String findPrimary(List<String> members, Operation operation) {
+        CompletableFuture<String> found = new CompletableFuture<>();
+        CompletableFuture<?>[] probes = members.stream()
+                .map(member -> Async.run("host-request", () -> {
+                    BsonDocument hello = call(
+                            client, member, new BsonDocument("hello", new BsonInt32(1)), TIMEOUT_MILLIS, operation);
+                    if (hello.containsKey("configsvr") && BsonBoolean.TRUE.equals(hello.get("isWritablePrimary"))) {
+                        found.complete(member);
+                    }
+                }))
+                .toArray(CompletableFuture<?>[]::new);
+        var _ = CompletableFuture.allOf(probes).whenComplete((_, _) -> found.complete(""));
+        String primary = operation.await(found);
+        if (primary.isEmpty()) {
+            throw ErrorCode.HOST_UNREACHABLE.because(
+                    "No config server at %s is a reachable primary", String.join(",", members));
+        }
+        return primary;
+    }
+
+    PrimaryView view(String set, String primary, Operation operation) {
+        BsonDocument command = new BsonDocument(PrimaryView.COMMAND, new BsonInt32(1));
+        return Records.decode(
+                PrimaryView.class, call(client.restrictedTo(set), primary, command, VIEW_TIMEOUT_MILLIS, operation));
+    }
+
+    /** Returns the view of a primary that has just committed a write, and so has not been replaced. */
+    PrimaryView confirmedView(String set, String primary, Operation operation) {
+        var _ = call(
+                client.restrictedTo(set),
+                primary,
+                new MemberRequests.NoopRequest().toBson(),
+                VIEW_TIMEOUT_MILLIS,
+                operation);
+        return view(set, primary, operation);
+    }
+
+    private static BsonDocument call(
+            ClusterClient through, String address, BsonDocument command, long millis, Operation operation) {
+        Operation limited =
+                operation.task(command.getFirstKey(), operation.deadline().atMost(millis));
+        return through.run(address, "admin", RawDocument.of(command), limited).toBson();
+    }
+
+    @Override
+    public void close() {
+        client.close();
+    }
+}
