@@ -2,20 +2,13 @@ package io.ostraka.server.cli;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
-import io.ostraka.core.time.Ids;
 import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.ServerSettings;
-import io.ostraka.server.process.ProcessSettings;
-import io.ostraka.server.process.SecuritySettings;
-import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
-import io.ostraka.wire.transport.FrameBounds;
-import io.ostraka.wire.transport.Sockets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -51,20 +44,11 @@ final class AdminCommand {
     }
 
     private static ClusterClient connect(String file) {
-        return connect(ServerSettings.parse("mongod", List.of("--config", file))
+        return ServerSettings.parse("mongod", List.of("--config", file))
                 .settings()
                 .orElseThrow()
                 .security()
-                .load());
-    }
-
-    static ClusterClient connect(SecuritySettings security) {
-        return new ClusterClient(new ClusterClient.Parts(
-                new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM, security.tls()),
-                security.key().orElse(ProcessSettings.OPEN_KEY),
-                new HybridClock(Clock.SYSTEM),
-                Clock.SYSTEM,
-                Ids.system(),
-                ClientLimits.DEFAULT));
+                .load()
+                .newClient();
     }
 }

@@ -25,12 +25,12 @@ import org.jspecify.annotations.NullMarked;
 
 /** Creates a cluster on this host, for {@code ostraka init}. A repeated command finishes an interrupted one. Thread-safe. */
 @NullMarked
-public final class ClusterInit {
-    /** The internal command. Its reply lists, in {@link #JOINING}, the hosts that are expected to join. */
-    public static final String COMMAND = "_ostrakaInit";
+final class ClusterInit {
+    /** The internal command. Its reply has, in {@link #JOINING}, the number of hosts that are expected in the cluster. */
+    static final String COMMAND = "_ostrakaInit";
 
-    public static final String PASSWORD = "pwd";
-    public static final String JOINING = "joining";
+    static final String PASSWORD = "pwd";
+    static final String JOINING = "joining";
     static final String CONFIG_SET = "config";
 
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);

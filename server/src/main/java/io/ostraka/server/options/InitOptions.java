@@ -1,6 +1,6 @@
 package io.ostraka.server.options;
 
-import io.ostraka.server.process.SecuritySettings;
+import io.ostraka.server.host.InitClient;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 
 /** The options of {@code ostraka init}: the credentials of a host, and the password of the first user. */
 @NullMarked
-public record InitOptions(String host, SecuritySettings security, Optional<String> rootPassword) {
+public final class InitOptions {
     public static final String HELP = """
             Usage: ostraka init HOST[:PORT] [--keyFile FILE --rootPasswordFile FILE] [OPTION ...]
 
@@ -23,8 +23,10 @@ public record InitOptions(String host, SecuritySettings security, Optional<Strin
 
     private static final String OWN_FLAGS = "(tls|ssl).*|keyFile|clusterAuthMode|rootPasswordFile|config";
 
+    private InitOptions() {}
+
     /** Reads the files that the arguments name. Throws {@link OptionError} for anything that cannot be used. */
-    public static InitOptions parse(List<String> arguments) {
+    public static InitClient parse(List<String> arguments) {
         if (arguments.isEmpty() || arguments.getFirst().startsWith("-")) {
             throw new OptionError("init takes the address of a host first, as in 'ostraka init localhost'.");
         }
@@ -44,7 +46,7 @@ public record InitOptions(String host, SecuritySettings security, Optional<Strin
                             ? "--rootPasswordFile needs the hosts' --keyFile."
                             : "A cluster with access control needs --rootPasswordFile, for its first user.");
         }
-        return new InitOptions(
+        return new InitClient(
                 HostOptions.address("init", arguments.getFirst()),
                 security.load(),
                 passwordFile.map(AssemblyOptions::readPassword));

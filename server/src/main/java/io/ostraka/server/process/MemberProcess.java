@@ -204,7 +204,8 @@ public final class MemberProcess implements AutoCloseable {
             users = new UserPublisher(
                     member,
                     client.join(),
-                    settings.kind == Kind.CONFIG && process.security().authorization());
+                    settings.kind == Kind.CONFIG && process.security().authorization(),
+                    process.host().isPresent());
             users.start();
             cluster = clusterRole(process, guard);
             if (settings.kind == Kind.CONFIG) {

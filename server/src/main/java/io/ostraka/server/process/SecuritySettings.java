@@ -1,9 +1,16 @@
 package io.ostraka.server.process;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterAuthMode;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.client.ClientLimits;
+import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.tls.Tls;
+import io.ostraka.wire.transport.FrameBounds;
+import io.ostraka.wire.transport.Sockets;
 import java.nio.file.Path;
 import java.security.SecureRandom;
 import java.util.HexFormat;
@@ -51,5 +58,16 @@ public record SecuritySettings(
 
     public SecuritySettings withAuditPath(Path path) {
         return new SecuritySettings(authorization, key, Optional.of(path), tls);
+    }
+
+    /** Creates a client with a member's credentials, for a command line tool. The caller closes it. */
+    public ClusterClient newClient() {
+        return new ClusterClient(new ClusterClient.Parts(
+                new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM, tls),
+                key.orElse(ProcessSettings.OPEN_KEY),
+                new HybridClock(Clock.SYSTEM),
+                Clock.SYSTEM,
+                Ids.system(),
+                ClientLimits.DEFAULT));
     }
 }

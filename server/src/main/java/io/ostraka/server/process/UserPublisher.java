@@ -15,6 +15,7 @@ import io.ostraka.security.user.UserCopies;
 import io.ostraka.security.user.UserStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.hosts.ManagedSet;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.time.Duration;
@@ -24,7 +25,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -34,6 +37,7 @@ import org.slf4j.LoggerFactory;
 final class UserPublisher {
     private static final Logger LOG = LoggerFactory.getLogger("ACCESS");
     private static final Duration RETRY_INTERVAL = Duration.ofSeconds(2);
+    private static final String PLACED = "placed";
     private static final long TIMEOUT_MILLIS = 5_000;
 
     /** Catches the changes that no command reports, such as direct writes to {@code admin.system.users}. */
@@ -43,13 +47,15 @@ final class UserPublisher {
     private final ClusterClient client;
     private final UserStore store;
     private final boolean enabled;
+    private final boolean onHost;
     private final AtomicLong changedAt = new AtomicLong();
 
     /** The time that each shard has stored, by its document in {@code config.shards}. */
     private final Map<BsonDocument, Long> acknowledged = new ConcurrentHashMap<>();
 
     /** Does nothing unless {@code enabled}, which is for config servers with access control. */
-    UserPublisher(Member member, ClusterClient client, boolean enabled) {
+    UserPublisher(Member member, ClusterClient client, boolean enabled, boolean onHost) {
+        this.onHost = onHost;
         this.member = member;
         this.client = client;
         this.enabled = enabled;
@@ -89,10 +95,19 @@ final class UserPublisher {
         List<CompletableFuture<Boolean>> sent =
                 store.read(reader -> reader.all(new Namespace("config", ClusterCatalog.SHARDS))).stream()
                         .filter(shard -> !ShardRow.of(shard).id().equals(ShardId.CONFIG))
+                        .map(shard -> shard.append(PLACED, BsonBoolean.valueOf(isPlaced(shard))))
                         .filter(shard -> acknowledged.getOrDefault(shard, 0L) != time)
                         .map(shard -> Async.supply("user copies", () -> send(shard, time)))
                         .toList();
         return !sent.stream().map(operation::await).toList().contains(false);
+    }
+
+    /** Whether the cluster has created or adopted a shard's replica set on its hosts. */
+    private boolean isPlaced(BsonDocument shard) {
+        BsonString name = new BsonString(ShardRow.of(shard).set());
+        return onHost
+                && store.read(reader -> reader.get(new Namespace("config", ManagedSet.COLLECTION), name)
+                        .isPresent());
     }
 
     private boolean send(BsonDocument shard, long time) {
@@ -108,7 +123,8 @@ final class UserPublisher {
             BsonArray users = target.run("admin", list, Map.of(), true, operation)
                     .toBson()
                     .getArray("values");
-            BsonDocument request = store.read(reader -> UserCopies.request(reader, users, time));
+            BsonDocument request = store.read(reader ->
+                    UserCopies.request(reader, users, shard.getBoolean(PLACED).getValue(), time));
             var _ = target.run("admin", RawDocument.of(request), Map.of(), true, operation);
             acknowledged.put(shard, time);
             return true;

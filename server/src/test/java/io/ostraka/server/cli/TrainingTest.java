@@ -12,6 +12,7 @@ class TrainingTest {
     @Tag("long")
     void everyRequestSucceeds() {
         int rounds = 150;
-        assertThat(Training.train(new Console(), round -> round <= rounds)).isEmpty();
+        assertThat(Training.train(new Console(), () -> round -> round <= rounds))
+                .isEmpty();
     }
 }

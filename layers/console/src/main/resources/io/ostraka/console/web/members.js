@@ -2,6 +2,7 @@
 import { period } from "./address.js";
 import { bytesAxis, lines } from "./charts.js";
 import { samplingNote } from "./findings.js";
+import { hostsCard } from "./hosts.js";
 import { operationsCard } from "./operations.js";
 import { poll } from "./feeds.js";
 import { panel } from "./panel.js";
@@ -159,6 +160,7 @@ function topology(cluster, previous) {
   );
   return [
     samplingNote(cluster),
+    hostsCard(cluster),
     element("div.grid", shards),
     element(
       "div.grid",

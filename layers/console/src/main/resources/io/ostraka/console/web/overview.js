@@ -1,5 +1,6 @@
 import { period } from "./address.js";
 import { heatMap, peak } from "./heat.js";
+import { hostsCard } from "./hosts.js";
 import { featureBadges, reversibleCard } from "./features.js";
 import { isCritical, movementsCard, problemCard, samplingNote } from "./findings.js";
 import { allMembers, diskTile, fullestDisk, load, resourcesPanel, serversCard } from "./members.js";
@@ -144,6 +145,7 @@ export function overviewPage() {
       summaryTiles(cluster, latest.stale && !overview.stale ? undefined : latest.reply),
       cluster.problems.map(problemCard),
       movementsCard(cluster.movements),
+      hostsCard(cluster),
     ]),
     row(periodSelect()),
     panel("Traffic", poll("clusterTraffic", { seconds: period() }), trafficCards),

@@ -14,6 +14,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -35,14 +36,28 @@ public final class UserCopies {
     private static final String COMMAND = "_shardsvrFollowUsers";
     private static final String CLUSTER_ID = "clusterId";
     private static final String COPIES = "copies";
+    private static final String ADDED = "added";
+    private static final BsonString ROOT = new BsonString("admin.root");
     private static final String USER_ID = "userId";
 
     private UserCopies() {}
 
-    /** Builds the command for a shard that has users with the given {@code _id}s, from the config servers' store. */
-    public static BsonDocument request(UserStore.Reader cluster, List<BsonValue> shardUsers, long changedAt) {
-        List<BsonDocument> users = shardUsers.stream()
-                .flatMap(id -> cluster.get(UserStore.USERS, id).stream())
+    /**
+     * Builds the command for a shard that has users with the given {@code _id}s, from the config servers' store.
+     *
+     * @param addRoots whether the shard also gets every user with the role root, because no operator has set it up
+     */
+    public static BsonDocument request(
+            UserStore.Reader cluster, List<BsonValue> shardUsers, boolean addRoots, long changedAt) {
+        List<BsonDocument> roots = addRoots
+                ? cluster.all(UserStore.USERS).stream()
+                        .filter(user -> QualifiedName.rolesOf(user).stream()
+                                .anyMatch(role -> role.id().equals(ROOT)))
+                        .toList()
+                : List.of();
+        List<BsonDocument> users = Stream.concat(
+                        shardUsers.stream().flatMap(id -> cluster.get(UserStore.USERS, id).stream()), roots.stream())
+                .distinct()
                 .toList();
         return new BsonDocument(COMMAND, new BsonInt32(1))
                 .append(
@@ -53,6 +68,7 @@ public final class UserCopies {
                                 .orElse(BsonNull.VALUE))
                 .append(CHANGED_AT, new BsonTimestamp(changedAt))
                 .append("users", new BsonArray(users))
+                .append(ADDED, new BsonArray(roots))
                 .append("roles", new BsonArray(customRoles(cluster, users)));
     }
 
@@ -83,6 +99,12 @@ public final class UserCopies {
                 putIfDifferent(shard, UserStore.USERS, original);
             } else if (known.contains(user.get(USER_ID))) {
                 shard.delete(UserStore.USERS, user.getString("_id"));
+            }
+        }
+        for (BsonValue added : request.getArray(ADDED, new BsonArray())) {
+            if (shard.get(UserStore.USERS, added.asDocument().getString("_id")).isEmpty()) {
+                copies.add(added.asDocument());
+                shard.put(UserStore.USERS, added.asDocument());
             }
         }
         followRoles(copies, byField(request.getArray("roles"), "_id"), shard);

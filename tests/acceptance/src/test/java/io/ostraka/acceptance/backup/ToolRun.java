@@ -44,11 +44,11 @@ public final class ToolRun implements AutoCloseable {
         return run;
     }
 
-    static String time(BsonTimestamp time) {
+    public static String time(BsonTimestamp time) {
         return Integer.toUnsignedString(time.getTime()) + ":" + Integer.toUnsignedString(time.getInc());
     }
 
-    String awaitOutput(String text) {
+    public String awaitOutput(String text) {
         Awaiting.await(() -> exit.isDone() || output.toString().contains(text));
         assertThat(output.toString()).contains(text);
         return output.toString();

@@ -32,13 +32,13 @@ import org.bouncycastle.operator.ContentSigner;
 import org.bouncycastle.operator.jcajce.JcaContentSignerBuilder;
 
 /** A certificate authority that writes PEM files for a test. */
-final class TestAuthority {
-    static final String MEMBER = "CN=member,OU=servers,O=Test";
+public final class TestAuthority {
+    public static final String MEMBER = "CN=member,OU=servers,O=Test";
     static final String APPLICATION = "CN=application,OU=clients,O=Test";
     private static final Date FROM = Date.from(Instant.parse("2020-01-01T00:00:00Z"));
     private static final Date UNTIL = Date.from(Instant.parse("2120-01-01T00:00:00Z"));
 
-    record Issued(Path file, X509CertificateHolder certificate, PrivateKey key) {}
+    public record Issued(Path file, X509CertificateHolder certificate, PrivateKey key) {}
 
     private final Path directory;
     private final X500Principal name;
@@ -47,7 +47,7 @@ final class TestAuthority {
     private final Path file;
     private long serial;
 
-    TestAuthority(Path directory) throws Exception {
+    public TestAuthority(Path directory) throws Exception {
         this(directory, "CN=Test CA", null);
     }
 
@@ -75,11 +75,11 @@ final class TestAuthority {
                 issued.key());
     }
 
-    Path file() {
+    public Path file() {
         return file;
     }
 
-    Issued issue(String subject) throws Exception {
+    public Issued issue(String subject) throws Exception {
         return issue(subject, "127.0.0.1", "EC", UNTIL);
     }
 
@@ -114,12 +114,12 @@ final class TestAuthority {
     }
 
     /** Returns the flags of a process that trusts this authority and presents a certificate. */
-    String flags(String mode, Path certificate) {
+    public String flags(String mode, Path certificate) {
         return " --tlsMode " + mode + " --tlsCAFile " + file + " --tlsCertificateKeyFile " + certificate;
     }
 
     /** Returns a context for the Java driver that presents a certificate, or none for null. */
-    SSLContext context(Issued issued) throws Exception {
+    public SSLContext context(Issued issued) throws Exception {
         KeyStore store = KeyStore.getInstance("JKS");
         store.load(null, null);
         try (InputStream in = Files.newInputStream(file)) {

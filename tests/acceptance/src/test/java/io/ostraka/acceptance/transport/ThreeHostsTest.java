@@ -12,11 +12,12 @@ import java.util.regex.MatchResult;
 import java.util.regex.Pattern;
 import org.junit.jupiter.api.Assumptions;
 import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
-/** Runs the shell blocks of the three-host guide in network namespaces. Namespace 0 is the workstation and the switch. */
+/** Runs the shell blocks of the guides to three hosts in network namespaces. Namespace 0 is the workstation and the switch. */
 @Tag("long")
 @Timeout(900)
 class ThreeHostsTest {
@@ -29,8 +30,9 @@ class ThreeHostsTest {
 
     private final String prefix = "ostraka-test-" + ProcessHandle.current().pid() + "-";
 
-    @Test
-    void theGuideBuildsAClusterThatSurvivesTheLossOfAHost() throws Exception {
+    @ParameterizedTest
+    @ValueSource(strings = {"three-hosts.md", "separate-processes.md"})
+    void theGuideBuildsAClusterThatSurvivesTheLossOfAHost(String guide) throws Exception {
         Assumptions.assumeTrue(new ProcessBuilder("sh", "-c", "ip netns add " + prefix + 0)
                         .start()
                         .waitFor()
@@ -51,9 +53,11 @@ class ThreeHostsTest {
                       ip -n $NS$n link set lo up
                     done
                     """);
-            List<MatchResult> blocks = BLOCK.matcher(Files.readString(Path.of("../../docs/operations/three-hosts.md")))
-                    .results()
-                    .toList();
+            // Both guides use the certificates of the first.
+            List<MatchResult> blocks = new ArrayList<>(blocks(guide));
+            if (!guide.equals("three-hosts.md")) {
+                blocks.addFirst(blocks("three-hosts.md").getFirst());
+            }
             String output = "";
             for (MatchResult block : blocks) {
                 for (int host : HOSTS.get(block.group(1))) {
@@ -69,6 +73,12 @@ class ThreeHostsTest {
                     0,
                     "for n in 0 1 2 3; do kill -9 $(ip netns pids $NS$n) || true; ip netns delete $NS$n || true; done");
         }
+    }
+
+    private static List<MatchResult> blocks(String guide) throws Exception {
+        return BLOCK.matcher(Files.readString(Path.of("../../docs/operations", guide)))
+                .results()
+                .toList();
     }
 
     private String run(int host, String script) throws Exception {

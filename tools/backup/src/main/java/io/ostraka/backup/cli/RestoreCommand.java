@@ -8,8 +8,10 @@ import io.ostraka.backup.restore.RestorePlanner;
 import io.ostraka.backup.restore.RestorePoint;
 import java.io.IOException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.LinkedHashSet;
+import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
@@ -26,7 +28,8 @@ import picocli.CommandLine.Option;
         name = "ostraka restore",
         sortOptions = false,
         usageHelpWidth = 110,
-        customSynopsis = "ostraka restore --from DIR [--to DIR] [--time T | --before T] [--host SET=HOST:PORT ...]",
+        customSynopsis =
+                "ostraka restore --from DIR [--to DIR] [--time T | --before T] [--start-on HOSTS | --host SET=HOST:PORT ...]",
         description = "%nBuilds new data directories from a backup, and prints the commands that start them.%n")
 @NullMarked
 final class RestoreCommand implements ToolCommand {
@@ -62,6 +65,14 @@ final class RestoreCommand implements ToolCommand {
             description = "The new address of each replica set of a sharded cluster. Not needed for 'ostraka cluster'.")
     private Map<String, String> hosts = new LinkedHashMap<>();
 
+    @Option(
+            names = "--start-on",
+            paramLabel = "HOST[:PORT]",
+            split = ",",
+            description =
+                    "Build one directory for each of these hosts of 'ostraka start', from a sharded cluster's backup.")
+    private List<String> startOn = new ArrayList<>();
+
     @Option(names = "--only", paramLabel = "SET", description = "Restore only this replica set. Repeatable.")
     private Set<String> only = new LinkedHashSet<>();
 
@@ -69,6 +80,9 @@ final class RestoreCommand implements ToolCommand {
     public Optional<String> problem() {
         if (before != null && (time != null || !(before instanceof RequestedTime.ClusterTime))) {
             return Optional.of("--before needs a cluster time as SECONDS:INCREMENT, and excludes --time");
+        }
+        if (!startOn.isEmpty() && !(hosts.isEmpty() && only.isEmpty())) {
+            return Optional.of("--start-on excludes --host and --only");
         }
         return !only.isEmpty() && ((before == null && time == null) || hosts.isEmpty())
                 ? Optional.of("--only needs the same --host options and --time on every host")
@@ -78,7 +92,7 @@ final class RestoreCommand implements ToolCommand {
     @Override
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
         try (Archive archive = storage.open(Objects.requireNonNull(from), StorageOptions.OUTAGE_TIMEOUT, reporter)) {
-            new RestoreJob(archive, point(archive, reporter), hosts, only, reporter).run(to);
+            new RestoreJob(archive, point(archive, reporter), hosts, startOn, only, reporter).run(to);
         }
     }
 

@@ -53,6 +53,7 @@ public final class RestoreJob {
     private final Manifest manifest;
     private final BsonTimestamp time;
     private final List<Manifest.Part> parts;
+    private final Optional<HostLayout> layout;
     private final NewAddresses addresses;
     private final StoreRestorer restorer;
     private final Reporter reporter;
@@ -65,15 +66,21 @@ public final class RestoreJob {
     private final AtomicInteger aborted = new AtomicInteger();
     private volatile boolean secured;
 
-    /** Restores the replica sets in {@code only}, or all if it is empty. */
+    /** Restores the replica sets in {@code only}, or all if it is empty. {@code startOn} names hosts of {@code ostraka start}. */
     public RestoreJob(
-            Archive archive, RestorePoint point, Map<String, String> hosts, Set<String> only, Reporter reporter) {
+            Archive archive,
+            RestorePoint point,
+            Map<String, String> hosts,
+            List<String> startOn,
+            Set<String> only,
+            Reporter reporter) {
         this.archive = archive;
         this.reporter = reporter;
         manifest = point.manifest();
         time = point.time();
         restorer = new StoreRestorer(archive, point, reporter);
-        addresses = new NewAddresses(manifest, hosts);
+        layout = startOn.isEmpty() ? Optional.empty() : Optional.of(new HostLayout(manifest, startOn));
+        addresses = new NewAddresses(manifest, layout.map(HostLayout::addresses).orElse(hosts));
         parts = manifest.parts().stream()
                 .filter(part -> only.isEmpty() || only.contains(part.replicaSet()))
                 .toList();
@@ -99,27 +106,29 @@ public final class RestoreJob {
         Archive.createPrivateDirectory(target);
         Path staging = Files.createDirectory(target.resolve(UNFINISHED));
         Deque<Path> placeholders = new ArrayDeque<>();
+        List<String> directories = layout.map(HostLayout::directories)
+                .orElseGet(() -> parts.stream().map(Manifest.Part::replicaSet).toList());
         try {
             // A server refuses a directory with this file. Without it, it would start empty after an
             // interruption.
-            for (Manifest.Part part : parts) {
-                Path placeholder = Files.createDirectory(target.resolve(part.replicaSet()));
+            for (String name : directories) {
+                Path placeholder = Files.createDirectory(target.resolve(name));
                 placeholders.add(placeholder);
                 Files.createFile(placeholder.resolve(UNFINISHED));
                 Durable.sync(placeholder);
             }
             Durable.sync(target);
             build(staging);
+            if (layout.isPresent()) {
+                layout.get().arrange(staging);
+            }
             PrivateFiles.restrictTree(staging);
             if (addresses.isEmbedded()) {
                 RestoredCluster.describe(target, parts.size() - 1, secured);
             }
-            for (Manifest.Part part : parts) {
+            for (String name : directories) {
                 Directories.delete(placeholders.remove());
-                Files.move(
-                        staging.resolve(part.replicaSet()),
-                        target.resolve(part.replicaSet()),
-                        StandardCopyOption.ATOMIC_MOVE);
+                Files.move(staging.resolve(name), target.resolve(name), StandardCopyOption.ATOMIC_MOVE);
             }
         } finally {
             Directories.delete(staging);
@@ -132,7 +141,9 @@ public final class RestoreJob {
             reporter.result("Prepared transactions: " + committed + " committed, " + aborted + " aborted");
         }
         reporter.result("Restored to " + manifest.scale().describe(time) + ". Start it with:");
-        addresses.startCommands(target, parts, secured).forEach(command -> reporter.result("  " + command));
+        layout.map(hosts -> hosts.startCommands(target, secured))
+                .orElseGet(() -> addresses.startCommands(target, parts, secured))
+                .forEach(command -> reporter.result("  " + command));
     }
 
     private void build(Path staging) {

@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Function;
 import java.util.stream.Collectors;
@@ -22,10 +23,15 @@ import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** The stored hosts and replica sets, with the latest report of each host. It lasts for one term. Thread-safe. */
 @NullMarked
 final class HostRegistry {
+    private static final long SHARED_MILLIS = 100;
+
+    private record Recent(long changes, long nanos, HostsState state) {}
+
     private record Heard(HostReport report, long nanos) {}
 
     private final ConfigServices services;
@@ -40,6 +46,8 @@ final class HostRegistry {
     private volatile List<ManagedSet> sets = List.of();
     private volatile Set<String> formerNames = Set.of();
     private volatile long newestJoinedNanos;
+    private final AtomicLong changes = new AtomicLong();
+    private volatile @Nullable Recent recent;
 
     HostRegistry(ConfigServices services, String cluster) {
         this.services = services;
@@ -82,13 +90,14 @@ final class HostRegistry {
     }
 
     /** Stores the changes that a function derives from the current state, while no other change runs. */
-    void change(Operation operation, Function<HostsState, List<CatalogStore.Change>> changes) {
+    void change(Operation operation, Function<HostsState, List<CatalogStore.Change>> derive) {
         operation.awaitLock(changing, Long.MAX_VALUE);
         try {
-            List<CatalogStore.Change> wanted = changes.apply(state());
+            List<CatalogStore.Change> wanted = derive.apply(state());
             if (!wanted.isEmpty()) {
                 services.store().commit(wanted);
                 load();
+                changes.incrementAndGet();
             }
         } finally {
             changing.unlock();
@@ -141,6 +150,17 @@ final class HostRegistry {
         Map<String, List<String>> shards = new HashMap<>();
         services.catalog().shards().forEach(shard -> shards.put(shard.set(), List.copyOf(shard.zones())));
         return new HostsState(cluster, all, sets, shards, services.settings().hostReplacementSeconds() * 1_000);
+    }
+
+    /** Returns a state that shows all stored changes, but maybe not the latest reports. A hundred hosts can share it. */
+    HostsState recentState() {
+        Recent latest = recent;
+        long current = changes.get();
+        if (latest == null || latest.changes() != current || millisSince(latest.nanos()) > SHARED_MILLIS) {
+            latest = new Recent(current, services.clock().nanos(), state());
+            recent = latest;
+        }
+        return latest.state();
     }
 
     private long millisSince(long nanos) {

@@ -83,7 +83,7 @@ public final class HostService {
                 if (registry.hasHeardEnough()) {
                     registry.change(operation, this::plan);
                 }
-                List<ManagedSet> sets = registry.state().sets();
+                List<ManagedSet> sets = registry.recentState().sets();
                 sets.stream()
                         .filter(set -> set.state() == ManagedSet.State.READY && adding.add(set.name()))
                         .forEach(set -> term.task("add-shard").interruptible().execute(() -> addShard(set, operation)));
@@ -197,7 +197,7 @@ public final class HostService {
             registry.change(operation, _ -> admit(report, joins));
         }
         registry.record(report);
-        return Records.encode(HostOrders.to(report, registry.state(), connectionString.get()));
+        return Records.encode(HostOrders.to(report, registry.recentState(), connectionString.get()));
     }
 
     /** An emptied host takes the place of its former self, also in a removal that has not completed. */

@@ -1,0 +1,238 @@
+package io.ostraka.sharding.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.sharding.hosts.SimulatedHosts.Machine;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Random;
+import java.util.Set;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
+
+class HostPlannerTest {
+    private static final int REPLACEMENT = SimulatedHosts.REPLACE_AFTER_TICKS;
+
+    private final SimulatedHosts cluster = new SimulatedHosts();
+
+    private List<Machine> start(int hosts, String... zones) {
+        List<Machine> added = IntStream.range(0, hosts)
+                .mapToObj(_ -> cluster.add("", List.of(zones), 1))
+                .toList();
+        cluster.settle();
+        return added;
+    }
+
+    private Document listed() {
+        return new HostListing(cluster.state(), Map.of()).list();
+    }
+
+    private List<String> problems() {
+        return listed().getList("problems", Document.class).stream()
+                .map(problem -> problem.getString("code"))
+                .toList();
+    }
+
+    private List<Integer> voters() {
+        return cluster.sets.values().stream()
+                .filter(ManagedSet::isLive)
+                .map(set -> cluster.working(set.name()).size())
+                .distinct()
+                .toList();
+    }
+
+    @Test
+    void replicaSetsHaveOneVoterUntilThereAreThreeHosts() {
+        start(2);
+        assertThat(voters()).containsExactly(1);
+        assertThat(problems()).containsExactly("tooFewCopies");
+        assertThat(listed()).containsEntry("survivesHostLoss", false);
+
+        start(1);
+        assertThat(voters()).containsExactly(3);
+        assertThat(listed()).containsEntry("survivesHostLoss", true).containsEntry("settled", true);
+        assertThat(cluster.shards.keySet().stream()
+                        .map(set -> cluster.machineOf(cluster.primary(set).orElseThrow())))
+                .hasSize(3)
+                .doesNotHaveDuplicates();
+    }
+
+    @Test
+    void aReplacementTakesOverTheMembersAndAddsNoShard() {
+        start(3).getLast().running = false;
+        Machine replacement = start(1).getFirst();
+        assertThat(cluster.shards).hasSize(3);
+        assertThat(replacement.copies).hasSize(4);
+        assertThat(voters()).containsExactly(3);
+    }
+
+    @Test
+    void aHostThatReturnsInTimeKeepsItsMembers() {
+        Machine machine = start(5).getLast();
+        int steps = cluster.steps();
+        machine.running = false;
+        cluster.run(REPLACEMENT - 2);
+        machine.running = true;
+        cluster.settle();
+        assertThat(cluster.steps()).isEqualTo(steps);
+    }
+
+    @Test
+    void aRepairIsCancelledIfTheMemberReturnsFirst() {
+        Machine machine = start(5).getLast();
+        Map<String, List<String>> before = new HashMap<>();
+        cluster.sets.forEach((name, set) -> before.put(name, set.members()));
+        machine.running = false;
+        while (cluster.sets.values().stream().allMatch(set -> set.step() == null)) {
+            cluster.run(1);
+        }
+        machine.running = true;
+        cluster.settle();
+        cluster.sets.forEach((name, set) -> assertThat(set.members()).isEqualTo(before.get(name)));
+    }
+
+    @Test
+    void nothingIsRebuiltWhileOverAThirdOfTheHostsAreAway() {
+        List<Machine> machines = start(8);
+        int steps = cluster.steps();
+        machines.stream()
+                .filter(machine -> !machine.copies.containsKey("config"))
+                .limit(3)
+                .forEach(machine -> machine.running = false);
+        cluster.run(3 * REPLACEMENT);
+        assertThat(cluster.steps()).isEqualTo(steps);
+    }
+
+    @Test
+    void aMemberThatCannotApplyAnEntryIsNotMoved() {
+        Machine machine = start(5).getLast();
+        int steps = cluster.steps();
+        machine.copies.values().iterator().next().failedEntry = true;
+        cluster.run(3 * REPLACEMENT);
+        assertThat(cluster.steps()).isEqualTo(steps);
+        assertThat(problems()).containsExactly("memberStopped");
+    }
+
+    @Test
+    void aRemovalNamesWhatBlocksItAndRemovesNoShard() {
+        Machine leaving = start(3).getFirst();
+        leaving.row = leaving.row.with(HostRow.State.DRAINING);
+        cluster.settle();
+        assertThat(new HostListing(cluster.state(), Map.of()).blockers(leaving.row))
+                .contains("config needs another running host with room for a member.");
+
+        start(1);
+        assertThat(leaving.row.state()).isEqualTo(HostRow.State.REMOVED);
+        assertThat(leaving.copies).isEmpty();
+        assertThat(cluster.shards).hasSize(3);
+    }
+
+    @Test
+    void aZoneKeepsItsMembersEvenWithFewerCopies() {
+        start(3);
+        Machine eu = start(1, "eu").getFirst();
+        assertThat(cluster.sets.get("shard3").members()).map(cluster::machineOf).containsExactly(eu);
+        assertThat(problems()).containsExactly("tooFewCopies");
+
+        cluster.shards.put("shard0", List.of("eu", "unnamed"));
+        cluster.settle();
+        assertThat(problems()).contains("memberOutsideZone");
+        List<Machine> more = start(2, "eu");
+        assertThat(cluster.sets.get("shard0").members())
+                .map(cluster::machineOf)
+                .containsExactlyInAnyOrder(eu, more.get(0), more.get(1));
+        assertThat(problems()).isEmpty();
+    }
+
+    @Test
+    void theNameOfARemovedShardIsNotUsedAgain() {
+        start(3);
+        cluster.shards.remove("shard1");
+        cluster.settle();
+        assertThat(cluster.shards.keySet()).containsExactly("shard0", "shard2", "shard3");
+    }
+
+    @Test
+    void hostsGetNoMoreShardsThanThreeCopiesFit() {
+        IntStream.range(0, 3).forEach(_ -> cluster.add("", List.of(), 18));
+        cluster.settle();
+        assertThat(cluster.shards).hasSize(18);
+        assertThat(voters()).containsExactly(3);
+    }
+
+    @ParameterizedTest(name = "seed {0}, {1} hosts")
+    @CsvSource({"1,4", "2,4", "3,5", "4,6", "5,7", "6,9", "7,12", "8,20", "9,100"})
+    void placementIsSafeUnderFaultsAndThenSettles(long seed, int size) {
+        Random random = new Random(seed);
+        List<Machine> machines = new ArrayList<>();
+        Runnable add = () -> machines.add(cluster.add(
+                "rack" + machines.size() % 3,
+                size > 6 && machines.size() % 2 == 0 ? List.of("eu") : List.of(),
+                1 + random.nextInt(4) / 3));
+        IntStream.range(0, size - size / 8).forEach(_ -> add.run());
+        Set<Machine> lost = new HashSet<>();
+        for (int event = 0; event < 40; event++) {
+            cluster.run(random.nextInt(8));
+            Machine machine = machines.get(random.nextInt(machines.size()));
+            boolean expendable =
+                    cluster.canLose(machine) && !lost.contains(machine) && machine.row.state() == HostRow.State.ACTIVE;
+            switch (random.nextInt(10)) {
+                case 0 -> add.run();
+                case 1, 2 -> machine.running = false;
+                case 3 -> machine.muted = true;
+                case 4 -> {
+                    if (expendable) {
+                        machine.wipe();
+                    }
+                }
+                case 5, 6 -> {
+                    if (expendable && lost.size() < size / 4) {
+                        lost.add(machine);
+                        machine.running = false;
+                        machine.row =
+                                machine.row.with(random.nextBoolean() ? HostRow.State.DRAINING : HostRow.State.ACTIVE);
+                    }
+                }
+                case 7 -> machine.row = machine.row.with(expendable ? HostRow.State.DRAINING : machine.row.state());
+                default -> heal(machines, lost);
+            }
+        }
+        heal(machines, lost);
+        IntStream.range(0, 6).forEach(_ -> add.run());
+        cluster.settle();
+
+        assertThat(voters())
+                .as(() -> cluster.sets.values().stream()
+                                .filter(set -> set.isLive()
+                                        && cluster.working(set.name()).size() < 3)
+                                .toList()
+                        + " " + listed().get("problems"))
+                .containsExactly(3);
+        assertThat(problems()).isSubsetOf("hostAway");
+        assertThat(listed()).containsEntry("settled", true).containsEntry("survivesHostLoss", true);
+        assertThat(machines).noneMatch(machine -> machine.row.state() == HostRow.State.DRAINING);
+        for (ManagedSet set :
+                cluster.sets.values().stream().filter(ManagedSet::isLive).toList()) {
+            assertThat(set.members())
+                    .as(set.name())
+                    .map(member -> cluster.machineOf(member).row.locality())
+                    .hasSize(3)
+                    .doesNotHaveDuplicates();
+            assertThat(set.members())
+                    .allMatch(member -> cluster.machineOf(member).row.zones().containsAll(set.zones()));
+        }
+    }
+
+    private static void heal(List<Machine> machines, Set<Machine> lost) {
+        machines.forEach(machine -> {
+            machine.running = !lost.contains(machine);
+            machine.muted = false;
+        });
+    }
+}

@@ -1,0 +1,315 @@
+package io.ostraka.sharding.hosts;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.Records;
+import io.ostraka.replicaset.MemberChange;
+import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.sharding.hosts.HostReport.Local;
+import java.util.ArrayList;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+
+/**
+ * A model of hosts and Raft groups around the real planner, orders and member changes. One tick is five seconds, and a copy takes
+ * two. It checks the safety of each action as it happens.
+ */
+final class SimulatedHosts {
+    static final int REPLACE_AFTER_TICKS = 12;
+    private static final long TICK_MILLIS = HostsState.AWAY_MILLIS;
+    private static final String CLUSTER = "cluster";
+
+    /** A host's process and disk. */
+    final class Machine {
+        HostRow row;
+        boolean running = true;
+
+        /** Cut off from the config servers only. */
+        boolean muted;
+
+        final Map<String, Copy> copies = new TreeMap<>();
+        private HostReport report;
+        private int reportedAt;
+
+        void wipe() {
+            copies.clear();
+            row = new HostRow(
+                    row.address(), "id" + ids++, CLUSTER, row.locality(), row.zones(), row.shards(), row.state());
+        }
+    }
+
+    static final class Copy {
+        private final String address;
+        private int ticksLeft = 2;
+        boolean failedEntry;
+
+        Copy(String address) {
+            this.address = address;
+        }
+    }
+
+    private static final class Group {
+        /** The tick at which the primary last heard from each configured member. */
+        final Map<String, Integer> heard = new TreeMap<>();
+
+        final Set<String> voters = new TreeSet<>();
+        String preferred;
+        int finishedStep;
+        int version;
+    }
+
+    final Map<String, Machine> machines = new TreeMap<>();
+    final Map<String, ManagedSet> sets = new TreeMap<>();
+    final Map<String, List<String>> shards = new TreeMap<>();
+    private final Map<String, Group> groups = new TreeMap<>();
+    private final Map<String, Integer> caughtUpAtStep = new HashMap<>();
+    private int now;
+    private int newestJoinedAt;
+    private int ids;
+
+    Machine add(String locality, List<String> zones, int asked) {
+        Machine machine = new Machine();
+        machine.row =
+                new HostRow("h" + ids + ":100", "id" + ids++, CLUSTER, locality, zones, asked, HostRow.State.ACTIVE);
+        machines.put(machine.row.address(), machine);
+        newestJoinedAt = now + 1;
+        if (groups.isEmpty()) {
+            initiate(
+                    "config",
+                    machine,
+                    HostRow.memberAddresses(machine.row.address()).getFirst());
+        }
+        return machine;
+    }
+
+    private void initiate(String name, Machine machine, String address) {
+        Group group = new Group();
+        assertThat(groups.put(name, group))
+                .as("an earlier replica set named %s", name)
+                .isNull();
+        group.heard.put(address, now);
+        group.voters.add(address);
+        machine.copies.computeIfAbsent(name, _ -> new Copy(address)).ticksLeft = 0;
+    }
+
+    Machine machineOf(String member) {
+        return machines.get(member.substring(0, member.indexOf(':')) + ":100");
+    }
+
+    private Optional<Copy> running(String set, String member) {
+        Machine machine = machineOf(member);
+        return Optional.ofNullable(machine.copies.get(set))
+                .filter(copy -> machine.running && !copy.failedEntry && copy.address.equals(member));
+    }
+
+    List<String> working(String set) {
+        return groups.getOrDefault(set, new Group()).voters.stream()
+                .filter(member ->
+                        running(set, member).filter(copy -> copy.ticksLeft == 0).isPresent())
+                .toList();
+    }
+
+    Optional<String> primary(String set) {
+        List<String> working = working(set);
+        return Optional.ofNullable(groups.get(set))
+                .filter(group -> 2 * working.size() > group.voters.size())
+                .map(group -> group.preferred != null && working.contains(group.preferred)
+                        ? group.preferred
+                        : working.getFirst());
+    }
+
+    /** Whether every replica set that has a copy on a machine has three voters or more, and all of them work. */
+    boolean canLose(Machine machine) {
+        return machine.copies.keySet().stream()
+                .allMatch(set -> working(set).size()
+                        >= Math.max(3, groups.get(set).voters.size()));
+    }
+
+    int steps() {
+        return sets.values().stream().mapToInt(ManagedSet::steps).sum();
+    }
+
+    private PrimaryView view(String set) {
+        Group group = groups.get(set);
+        List<String> working = working(set);
+        List<PrimaryView.Entry> entries = group.heard.entrySet().stream()
+                .map(member -> new PrimaryView.Entry(
+                        member.getKey(),
+                        group.voters.contains(member.getKey()),
+                        working.contains(member.getKey()),
+                        (now - member.getValue()) * TICK_MILLIS))
+                .toList();
+        return new PrimaryView(primary(set).orElseThrow(), set, 1, group.version, entries, List.of());
+    }
+
+    void run(int ticks) {
+        for (int i = 0; i < ticks; i++) {
+            tick();
+        }
+    }
+
+    /** Runs until no step has been planned for longer than a replacement takes to start. */
+    void settle() {
+        int quiet = 0;
+        for (int ticks = 0; quiet < 2 * REPLACE_AFTER_TICKS; ticks++) {
+            assertThat(ticks).as("ticks without settling").isLessThan(2_000);
+            Map<String, ManagedSet> before = Map.copyOf(sets);
+            tick();
+            quiet = before.equals(sets) ? quiet + 1 : 0;
+        }
+    }
+
+    private void tick() {
+        now++;
+        groups.forEach(this::replicate);
+        List<Machine> reporting = machines.values().stream()
+                .filter(machine ->
+                        machine.running && !machine.muted && primary("config").isPresent())
+                .toList();
+        for (Machine machine : reporting) {
+            machine.report = report(machine);
+            machine.reportedAt = now;
+        }
+        if (reporting.isEmpty()) {
+            return;
+        }
+        for (ManagedSet set : HostPlanner.plan(state(), Set.of())) {
+            ManagedSet before = sets.put(set.name(), Records.decode(ManagedSet.class, Records.encode(set)));
+            if (set.step() != null && (before == null || before.step() == null)) {
+                caughtUpAtStep.put(set.name(), working(set.name()).size());
+            }
+            if (set.state() == ManagedSet.State.READY) {
+                shards.put(set.name(), set.zones());
+            }
+        }
+        HostsState state = state();
+        for (Machine machine : machines.values()) {
+            if (machine.row.state() == HostRow.State.DRAINING
+                    && state.setsOn(machine.row).isEmpty()) {
+                machine.row = machine.row.with(HostRow.State.REMOVED);
+            }
+        }
+        reporting.forEach(machine ->
+                HostOrders.to(machine.report, state, "").sets().forEach(order -> obey(machine, order, state)));
+    }
+
+    private void replicate(String set, Group group) {
+        boolean led = primary(set).isPresent();
+        for (String member : List.copyOf(group.heard.keySet())) {
+            Optional<Copy> copy = running(set, member);
+            // A new primary counts silence from its election.
+            if (copy.isPresent() || !led) {
+                group.heard.put(member, now);
+            }
+            if (led && copy.isPresent() && copy.get().ticksLeft > 0 && --copy.get().ticksLeft == 0) {
+                group.voters.add(member);
+            }
+        }
+    }
+
+    private HostReport report(Machine machine) {
+        List<Local> members = new ArrayList<>();
+        machine.copies.forEach((set, copy) -> {
+            boolean leads = primary(set).equals(Optional.of(copy.address));
+            MemberState state = copy.failedEntry
+                    ? MemberState.DOWN
+                    : copy.ticksLeft > 0 ? MemberState.STARTUP2 : MemberState.SECONDARY;
+            members.add(new Local(
+                    set,
+                    set.equals("config"),
+                    copy.address,
+                    state,
+                    0,
+                    copy.failedEntry ? "failed" : null,
+                    copy.failedEntry,
+                    leads ? new HostReport.Leading(view(set), groups.get(set).finishedStep, null, 0) : null));
+        });
+        HostRow row = machine.row;
+        return new HostReport(
+                row.address(),
+                row.hostId(),
+                CLUSTER,
+                "",
+                row.locality(),
+                row.zones(),
+                row.shards(),
+                members,
+                List.of());
+    }
+
+    HostsState state() {
+        List<HostsState.Host> hosts = machines.values().stream()
+                .filter(machine -> machine.report != null)
+                .map(machine -> new HostsState.Host(
+                        machine.row,
+                        machine.report,
+                        (now - machine.reportedAt) * TICK_MILLIS,
+                        machine.reportedAt >= newestJoinedAt))
+                .toList();
+        return new HostsState(CLUSTER, hosts, List.copyOf(sets.values()), shards, REPLACE_AFTER_TICKS * TICK_MILLIS);
+    }
+
+    private void obey(Machine machine, HostOrders.Order order, HostsState state) {
+        String set = order.set();
+        Copy copy = machine.copies.get(set);
+        if (copy == null && order.address() != null) {
+            assertThat(machine.copies.values()).noneMatch(other -> other.address.equals(order.address()));
+            if (order.initiate()) {
+                initiate(set, machine, order.address());
+            } else {
+                assertThat(machine.report.members())
+                        .as("the other copies of %s", order.address())
+                        .noneMatch(state::isReceiving);
+                machine.copies.put(set, new Copy(order.address()));
+            }
+        } else if (copy != null && primary(set).equals(Optional.of(copy.address)) && !order.retired()) {
+            if (order.change() != null && order.step() != groups.get(set).finishedStep) {
+                advance(set, order, state);
+            }
+        } else if (copy != null
+                && (order.retired()
+                        || (primary(set).isPresent()
+                                && !groups.get(set).heard.containsKey(copy.address)
+                                && (copy.ticksLeft == 0 || !copy.address.equals(order.address()))))) {
+            machine.copies.remove(set);
+        }
+    }
+
+    private void advance(String set, HostOrders.Order order, HostsState state) {
+        Group group = groups.get(set);
+        MemberChange change = order.change();
+        switch (change.next(view(set))) {
+            case ADD -> {
+                if (running(set, change.add()).isPresent()) {
+                    assertThat(state.isInZone(
+                                    sets.get(set), state.hostOf(change.add()).orElseThrow()))
+                            .as("%s in its zone", change)
+                            .isTrue();
+                    group.heard.put(change.add(), now);
+                    group.version++;
+                }
+            }
+            case REMOVE -> {
+                int before = working(set).size();
+                group.heard.remove(change.remove());
+                group.voters.remove(change.remove());
+                group.version++;
+                // A failure during the step may have lowered the number, but the removal must not.
+                assertThat(working(set).size())
+                        .as("caught-up voters of %s after %s", set, change)
+                        .isGreaterThanOrEqualTo(Math.min(before, Math.min(3, caughtUpAtStep.get(set))));
+            }
+            case FINISH -> {
+                group.preferred = change.preferred() == null ? group.preferred : change.preferred();
+                group.finishedStep = order.step();
+            }
+            case AWAIT_CATCH_UP, AWAIT_OTHERS -> {}
+        }
+    }
+}
