@@ -170,12 +170,16 @@ class HostLifecycleTest {
     }
 
     private void awaitArchived(BsonTimestamp time) {
-        Awaiting.await(
-                PATIENCE,
-                () -> RestorePoint.select(new Archive(directory.resolve("archive")), Optional.empty())
+        Awaiting.await(PATIENCE, () -> {
+            try {
+                return RestorePoint.select(new Archive(directory.resolve("archive")), Optional.empty())
                                 .time()
                                 .compareTo(time)
-                        >= 0);
+                        >= 0;
+            } catch (IOException e) {
+                throw new UncheckedIOException(e);
+            }
+        });
     }
 
     private void replaceAndRestart(Admin admin) {
