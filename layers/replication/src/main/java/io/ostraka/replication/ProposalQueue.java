@@ -1,16 +1,17 @@
 package io.ostraka.replication;
 
 import io.ostraka.core.memory.HeapShare;
+import io.ostraka.core.memory.SharedCounter;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.LinkedBlockingQueue;
-import java.util.concurrent.atomic.AtomicLong;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /** Proposals on their way to the log, from many threads to one that takes them in batches. */
 public final class ProposalQueue {
     private static final Logger LOG = LoggerFactory.getLogger(ProposalQueue.class);
+    private static final SharedCounter QUEUED_BYTES = new SharedCounter();
 
     /** What lies in the queue. */
     public sealed interface Item {
@@ -45,7 +46,7 @@ public final class ProposalQueue {
     private final ReplicationLimits limits;
 
     /** Requests reserve memory for their proposals, but a proposal can outlive a request that timed out. */
-    private final AtomicLong queuedBytes = new AtomicLong();
+    private final SharedCounter.Part queuedBytes = QUEUED_BYTES.newPart();
 
     public ProposalQueue(ReplicationLimits limits) {
         this.limits = limits;
@@ -59,12 +60,13 @@ public final class ProposalQueue {
     public boolean isFull(Pending next) {
         return queue.size() >= limits.waitingProposals()
                 || (queuedBytes.get() > 0
-                        && queuedBytes.get() + next.bytes()
-                                > Math.max(8L * limits.batchBytes(), HeapShare.QUEUED_PROPOSALS.bytes()));
+                        && !queuedBytes.allows(
+                                queuedBytes.get() + next.bytes(),
+                                Math.max(8L * limits.batchBytes(), HeapShare.QUEUED_PROPOSALS.bytes())));
     }
 
     public void add(Pending pending) {
-        queuedBytes.addAndGet(pending.bytes());
+        queuedBytes.add(pending.bytes());
         queue.add(pending);
     }
 
@@ -88,7 +90,7 @@ public final class ProposalQueue {
                     || queue.peek() instanceof Pending following && bytes + following.bytes() > limits.batchBytes();
             next = full ? null : queue.poll();
         }
-        queuedBytes.addAndGet(-bytes);
+        queuedBytes.add(-bytes);
         return next instanceof Item.Last;
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.search;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.query.search.Mappings;
 import java.io.IOException;
 import org.apache.lucene.index.IndexWriter;
@@ -12,6 +13,8 @@ import org.jspecify.annotations.NullMarked;
 /** Puts records into a Lucene index, replacing their earlier versions. */
 @NullMarked
 record RecordWriter(IndexWriter writer, DynamicFields fields) {
+    private static final int BUFFER_MEGABYTES = 16;
+
     /** The JVM indexes one larger document at a time, since each can take its whole {@link DocumentBudget}. */
     private static final int LARGE_DOCUMENT_BYTES = 256 << 10;
 
@@ -21,6 +24,7 @@ record RecordWriter(IndexWriter writer, DynamicFields fields) {
         return new IndexWriterConfig(Analyzers.OF_WRITER)
                 .setCodec(new SearchCodec(mappings))
                 .setCommitOnClose(false)
+                .setRAMBufferSizeMB((double) Math.max(1, HeapShare.scaled(BUFFER_MEGABYTES)))
                 .setMaxBufferedDocs(SearchMergePolicy.FLUSH_DOCUMENTS)
                 .setMaxFullFlushMergeWaitMillis(0);
     }

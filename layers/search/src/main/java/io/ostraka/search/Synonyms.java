@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
@@ -166,7 +167,7 @@ final class Synonyms {
         long bytes = cache.values().stream()
                 .mapToLong(entry -> entry.synonyms().bytes())
                 .sum();
-        while (bytes > CACHE_BYTES && cache.size() > 1) {
+        while (bytes > HeapShare.scaled(CACHE_BYTES) && cache.size() > 1) {
             bytes -= cache.pollFirstEntry().getValue().synonyms().bytes();
         }
     }

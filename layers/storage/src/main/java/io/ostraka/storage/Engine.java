@@ -21,6 +21,7 @@ import java.util.concurrent.locks.ReentrantReadWriteLock;
 import org.rocksdb.Checkpoint;
 import org.rocksdb.ColumnFamilyHandle;
 import org.rocksdb.FlushOptions;
+import org.rocksdb.MutableDBOptions;
 import org.rocksdb.Range;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.ReadTier;
@@ -51,16 +52,18 @@ public final class Engine implements AutoCloseable {
     private final IteratorPool idle;
     private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
+    private volatile int maxOpenFiles;
     private volatile boolean closed;
     private volatile boolean shuttingDown;
     private volatile StorageFailure failure;
     private volatile StorageFailure damage;
 
-    private Engine(Path folder, StorageResources resources, StoreHandles opened) {
+    private Engine(Path folder, StorageResources resources) {
+        maxOpenFiles = resources.maxOpenFiles();
+        opened = StoreHandles.open(folder, resources);
         this.folder = folder;
         this.resources = resources;
         synced = new WriteOptions().setSync(resources.syncsWrites());
-        this.opened = opened;
         idle = new IteratorPool(resources.limits().memtableBytes(), this::closeIdle);
         files = new StoreFiles(this, resources.openStores());
         resources.openStores().add(files);
@@ -74,7 +77,7 @@ public final class Engine implements AutoCloseable {
         } catch (IOException e) {
             throw new StorageFailure("Cannot roll back the checkpoint installation in " + folder, e);
         }
-        return new Engine(folder, resources, StoreHandles.open(folder, resources));
+        return new Engine(folder, resources);
     }
 
     /** What a reader is told whose view was closed under it. */
@@ -393,6 +396,33 @@ public final class Engine implements AutoCloseable {
         }
     }
 
+    /** Adapts to the other members of the JVM. Called about once a second, unless the files are frozen. */
+    public void shareResources() {
+        if (!use.readLock().tryLock()) {
+            return;
+        }
+        try (FlushOptions flush = new FlushOptions().setWaitForFlush(false).setAllowWriteStall(true)) {
+            if (closed || failure != null) {
+                return;
+            }
+            if (files.crowdsOutOthers()) {
+                FileDescriptors.PROCESS.reclaimForStores();
+                opened.database().flush(flush, List.copyOf(opened.handles().values()));
+            }
+            if (maxOpenFiles != resources.maxOpenFiles()) {
+                maxOpenFiles = resources.maxOpenFiles();
+                opened.database()
+                        .setDBOptions(MutableDBOptions.builder()
+                                .setMaxOpenFiles(maxOpenFiles)
+                                .build());
+            }
+        } catch (RocksDBException e) {
+            LOG.debug("Cannot adapt the store to the other members", e);
+        } finally {
+            use.readLock().unlock();
+        }
+    }
+
     /** Returns the error after which this store accepts no more writes. */
     public Optional<Throwable> failure() {
         return Optional.ofNullable(failure);
@@ -440,6 +470,8 @@ public final class Engine implements AutoCloseable {
         endCompactions();
         use.writeLock().lock();
         try {
+            synced.close();
+            unlogged.close();
             if (closed) {
                 return;
             }
@@ -448,8 +480,6 @@ public final class Engine implements AutoCloseable {
                 snapshot.close();
             }
             idle.closeAll();
-            synced.close();
-            unlogged.close();
             opened.close();
             if (failure == null) {
                 StoreIntegrity.recordClosed(folder);

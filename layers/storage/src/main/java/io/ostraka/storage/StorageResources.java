@@ -2,6 +2,7 @@ package io.ostraka.storage;
 
 import com.sun.management.UnixOperatingSystemMXBean;
 import io.ostraka.core.memory.HeapShare;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.storage.directory.Ballast;
 import io.ostraka.storage.files.NativeLibrary;
 import java.lang.management.ManagementFactory;
@@ -24,8 +25,11 @@ import org.rocksdb.WriteBufferManager;
  */
 public final class StorageResources implements AutoCloseable {
 
+    private final long descriptorLimit =
+            ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
+                    ? unix.getMaxFileDescriptorCount()
+                    : 16_384;
     private final StorageLimits limits;
-    private final int maxOpenFiles;
     private final Function<Path, Ballast> ballasts;
     private final boolean synced;
     private final Cache cache;
@@ -38,12 +42,10 @@ public final class StorageResources implements AutoCloseable {
     private final Set<StoreFiles> openStores = ConcurrentHashMap.newKeySet();
     private final PendingWrites pendingWrites = new PendingWrites();
 
-    private StorageResources(
-            StorageLimits limits, int processors, int members, Function<Path, Ballast> ballasts, boolean synced) {
+    private StorageResources(StorageLimits limits, int processors, Function<Path, Ballast> ballasts, boolean synced) {
         this.synced = synced;
         this.ballasts = ballasts;
         this.limits = limits;
-        maxOpenFiles = openFilesPerStore(members);
         // RocksDB chooses the size of the hash table and the number of partitions.
         cache = new HyperClockCache(limits.rocksCacheBytes(), 0, -1, false);
         rateLimiter = Optional.of(limits.option(RocksOption.RATE_LIMITER_BYTES_PER_SEC))
@@ -61,35 +63,29 @@ public final class StorageResources implements AutoCloseable {
     }
 
     public static StorageResources open(StorageLimits limits) {
-        return open(limits, 1);
-    }
-
-    /** Opens the resources of a process that runs several members. */
-    public static StorageResources open(StorageLimits limits, int members) {
-        return open(limits, members, Ballast::none, true);
+        return open(limits, Ballast::none, true);
     }
 
     /** Opens the resources of members whose data is deleted when the process ends. Their writes are not synced. */
-    public static StorageResources openUnsynced(StorageLimits limits, int members) {
-        return open(limits, members, Ballast::none, false);
+    public static StorageResources openUnsynced(StorageLimits limits) {
+        return open(limits, Ballast::none, false);
     }
 
     /** Opens the resources of a server process with one member, which keeps a {@link Ballast}. */
     public static StorageResources openWithBallast(StorageLimits limits) {
-        return open(limits, 1, Ballast::standard, true);
+        return open(limits, Ballast::standard, true);
     }
 
     /** Opens the resources of a host, whose members come and go. They share one {@link Ballast} in {@code directory}. */
     public static StorageResources openForHost(StorageLimits limits, Path directory) {
         Ballast shared = Ballast.standard(directory);
         shared.releaseIfFull();
-        return open(limits, 1, _ -> shared, true);
+        return open(limits, _ -> shared, true);
     }
 
-    private static StorageResources open(
-            StorageLimits limits, int members, Function<Path, Ballast> ballasts, boolean synced) {
+    private static StorageResources open(StorageLimits limits, Function<Path, Ballast> ballasts, boolean synced) {
         NativeLibrary.load();
-        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), members, ballasts, synced);
+        return new StorageResources(limits, Runtime.getRuntime().availableProcessors(), ballasts, synced);
     }
 
     boolean syncsWrites() {
@@ -101,15 +97,9 @@ public final class StorageResources implements AutoCloseable {
         return ballasts.apply(dataDirectory);
     }
 
-    /** Leaves three quarters of the process's file descriptors to connections. */
-    private static int openFilesPerStore(int members) {
-        return ManagementFactory.getOperatingSystemMXBean() instanceof UnixOperatingSystemMXBean unix
-                ? Math.clamp(unix.getMaxFileDescriptorCount() / 4 / members, 32, 65_536)
-                : 4_096;
-    }
-
+    /** Leaves three quarters of the process's file descriptors to connections. Changes only when the members double or halve. */
     int maxOpenFiles() {
-        return maxOpenFiles;
+        return Math.clamp(descriptorLimit / 4 / Integer.highestOneBit(2 * SharedJvm.members() - 1), 32, 65_536);
     }
 
     public StorageLimits limits() {

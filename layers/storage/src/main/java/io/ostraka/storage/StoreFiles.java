@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
@@ -286,6 +287,26 @@ public final class StoreFiles {
         return Math.min(bytes, engine.limits().writeBufferBytes());
     }
 
+    /**
+     * Whether this store should flush to make room in the shared write buffers. When those are full, RocksDB flushes only the
+     * store that is being written, however little it holds.
+     */
+    boolean crowdsOutOthers() {
+        long mostly = engine.limits().writeBufferBytes() * 3 / 4;
+        return SharedJvm.members() > 1
+                && processFlushBytes() >= mostly
+                && engine.property("cur-size-active-mem-table") >= mostly / Math.max(1, stores.size());
+    }
+
+    /** Returns the output of the running manual compactions of all stores in this process. */
+    private long processCompactingBytes() {
+        long bytes = 0;
+        for (StoreFiles store : stores) {
+            bytes += store.compactingBytes.get();
+        }
+        return bytes;
+    }
+
     /** Returns how many bytes of undo records a batch may add, so that replication and the next flush still fit. */
     public long undoRoomBytes() {
         return freeAfterFlush() / 2 - MIN_FREE_BYTES;
@@ -293,7 +314,7 @@ public final class StoreFiles {
 
     /** Returns the disk space that a flush and the running manual compactions need. */
     long neededBytes() {
-        return compactingBytes.get() + flushBytes() + marginBytes();
+        return processCompactingBytes() + flushBytes() + marginBytes();
     }
 
     /**
@@ -322,7 +343,8 @@ public final class StoreFiles {
         if (room) {
             engine.compactionGuard().leaveRoomFor(extraBytes);
         }
-        return spare >= Math.max(compactingBytes.get(), engine.compactionGuard().reservedBytes());
+        return spare
+                >= Math.max(processCompactingBytes(), engine.compactionGuard().reservedBytes());
     }
 
     /** Measures the volume, and how much of it flushes and compactions can take. Takes no lock. */

@@ -141,7 +141,7 @@ record StoreHandles(
                         store,
                         Objects.requireNonNull(handles.get(Family.META)),
                         Objects.requireNonNull(handles.get(Family.RECORDS)));
-            } catch (RocksDBException | IOException e) {
+            } catch (RocksDBException | IOException | RuntimeException e) {
                 all.forEach(ColumnFamilyHandle::close);
                 store.close();
                 throw e;
@@ -172,6 +172,9 @@ record StoreHandles(
             closeAll(options);
             throw new StorageFailure(
                     "the database in " + folder + " cannot be opened", StoreIntegrity.nameDamagedTable(folder, e));
+        } catch (RuntimeException e) {
+            closeAll(options);
+            throw e;
         }
     }
 

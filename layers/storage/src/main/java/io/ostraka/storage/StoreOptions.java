@@ -99,6 +99,8 @@ final class StoreOptions {
             ColumnFamilyOptions result = new ColumnFamilyOptions(base)
                     .setTableFormatConfig(table)
                     .setWriteBufferSize(limits.memtableBytes())
+                    // Each family of each member holds a whole block from its first write on.
+                    .setArenaBlockSize(Math.clamp(limits.writeBufferBytes() / 512, 32 << 10, 1 << 20))
                     .setMaxWriteBufferNumber(3)
                     .setMemtableMaxRangeDeletions(MAX_MEMTABLE_RANGE_DELETIONS)
                     .setMaxCompactionBytes(StoreHandles.MAX_COMPACTION_BYTES)

@@ -2,6 +2,7 @@ package io.ostraka.server.cli;
 
 import io.ostraka.core.Allowed;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.task.ThreadOwner;
 import io.ostraka.core.time.Clock;
 import java.io.PrintStream;
 import java.nio.charset.StandardCharsets;
@@ -31,6 +32,7 @@ final class FatalExit implements Thread.UncaughtExceptionHandler {
     FatalExit() {
         // Links the calls that exiting makes.
         errors.write(fallback, 0, 0);
+        var _ = ThreadOwner.contain(new OutOfMemoryError());
         try {
             Class.forName("java.lang.Shutdown");
         } catch (ClassNotFoundException e) {
@@ -65,7 +67,7 @@ final class FatalExit implements Thread.UncaughtExceptionHandler {
     public void uncaughtException(Thread thread, Throwable cause) {
         boolean survivable = false;
         try {
-            if (!(cause instanceof Error)) {
+            if (!(cause instanceof Error) || ThreadOwner.contain(cause)) {
                 LogEvent.log(LOG.atError(), 20_000_036, "Thread {thread} ended unexpectedly", thread.getName(), cause);
                 survivable = true;
             }

@@ -100,11 +100,8 @@ public final class EmbeddedCluster implements AutoCloseable {
         faults = new ClusterFaults(network, clock, this::reopen);
         servers = new ServerGroup(
                 folder.temporary() && settings.members() == 1
-                        ? StorageResources.openUnsynced(
-                                StorageLimits.forCache(settings.memoryBytes()), settings.shards() + 1)
-                        : StorageResources.open(
-                                StorageLimits.forCache(settings.memoryBytes()),
-                                (settings.shards() + 1) * settings.members()));
+                        ? StorageResources.openUnsynced(StorageLimits.forCache(settings.memoryBytes()))
+                        : StorageResources.open(StorageLimits.forCache(settings.memoryBytes())));
         routers = servers.routers();
     }
 
@@ -181,7 +178,7 @@ public final class EmbeddedCluster implements AutoCloseable {
             joinAll(threads);
             for (int i = 0; i < settings.routers(); i++) {
                 var _ = servers.add(RouterProcess.start(
-                        process(port(i), 1, RoleOptions.router(config.connectionString())), config.connectionString()));
+                        process(port(i), RoleOptions.router(config.connectionString())), config.connectionString()));
             }
         }
         faults.add(config);
@@ -230,19 +227,18 @@ public final class EmbeddedCluster implements AutoCloseable {
         return settings.port() == 0 ? 0 : settings.port() + place;
     }
 
-    /** All members share the platform threads of a few processes. Their connections grow with the square of their number. */
     private MemberProcess start(int port, MemberProcess.Settings member) {
-        return servers.start(process(port, Math.ceilDiv(settings.shards(), 4), RoleOptions.member(member)), member);
+        return servers.start(process(port, RoleOptions.member(member)), member);
     }
 
-    private ProcessSettings process(int port, int sharing, RoleOptions role) {
+    private ProcessSettings process(int port, RoleOptions role) {
         RoleOptions options = role.listening(settings.bindIps(), port, security.keyFile());
         return new ProcessSettings(
                 settings.bindIps(),
                 port,
                 key,
                 network.map(PartitionedNetwork::newEndpoint),
-                ProcessSettings.Limits.ofConnections(65_536).sharedBy(sharing),
+                ProcessSettings.Limits.ofConnections(65_536),
                 SlowSettings.over(settings.slowMillis()),
                 log,
                 hooks,

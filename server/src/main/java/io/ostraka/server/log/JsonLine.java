@@ -3,6 +3,8 @@ package io.ostraka.server.log;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.spi.ILoggingEvent;
 import ch.qos.logback.classic.spi.ThrowableProxyUtil;
+import io.ostraka.core.memory.SharedJvm;
+import io.ostraka.core.task.ThreadOwner;
 import java.time.Instant;
 import java.time.ZoneId;
 import java.time.format.DateTimeFormatter;
@@ -61,6 +63,10 @@ final class JsonLine {
                 .append("id", new BsonInt32(id))
                 .append("ctx", new BsonString(context))
                 .append("msg", new BsonString(event.getFormattedMessage()));
+        // The appender is synchronous, so this is the thread that logs.
+        ThreadOwner.current()
+                .filter(_ -> SharedJvm.servers() > 1)
+                .ifPresent(owner -> line.append("member", new BsonString(owner.name())));
         if (!attributes.isEmpty()) {
             line.append("attr", attributes);
         }

@@ -230,12 +230,11 @@ public record ServerSettings(
     }
 
     private static OplogTruncator.Limits oplog(Given given) {
-        int megabytes =
-                given.number("oplogSize", OplogTruncator.Limits.defaultMegabytes(dbpath(given)), 1, Integer.MAX_VALUE);
-        return OplogTruncator.Limits.ofMegabytes(megabytes)
-                .retaining(given.value("oplogMinRetentionHours")
-                        .map(ServerSettings::hours)
-                        .orElse(0.0));
+        OplogTruncator.Limits size = given.value("oplogSize").isPresent()
+                ? OplogTruncator.Limits.ofMegabytes(given.number("oplogSize", 1, 1, Integer.MAX_VALUE))
+                : OplogTruncator.Limits.standard(dbpath(given));
+        return size.retaining(
+                given.value("oplogMinRetentionHours").map(ServerSettings::hours).orElse(0.0));
     }
 
     private static double hours(String text) {

@@ -23,9 +23,11 @@ import io.ostraka.command.sampling.QueryAnalyzer;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.session.Sessions;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.script.Scripts;
+import io.ostraka.core.task.Closer;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
 import io.ostraka.node.command.mirror.MirrorReceiver;
@@ -86,10 +88,17 @@ final class Foundation implements AutoCloseable {
         topology = new Topology(settings.ids().objectId());
         cursors = new CursorRegistry(CursorRegistry.Limits.DEFAULT, settings.clock(), settings.ids());
         sessions = new Sessions(
-                Sessions.DEFAULT_MAX, settings.clock(), settings.parameters().sessionTimeout());
+                () -> HeapShare.scaled(Sessions.DEFAULT_MAX),
+                settings.clock(),
+                settings.parameters().sessionTimeout());
         sessionEnds = new SessionTerminator(sessions, cursors, operations, lsid -> sessionEnded.accept(lsid));
         slow = slow(settings);
-        access = new ProcessAccess(settings);
+        try {
+            access = new ProcessAccess(settings);
+        } catch (RuntimeException e) {
+            ports.close();
+            throw e;
+        }
         resources = new ResourceHistory(settings.clock());
     }
 
@@ -270,25 +279,27 @@ final class Foundation implements AutoCloseable {
         ports.serve(server::serve);
     }
 
-    /** Stops answering. */
+    /** Stops answering. The port closes before any wait for a task, which a stalled disk can block. */
     void stopServing() {
         if (tasks != null) {
-            tasks.close();
+            tasks.end();
         }
         if (server != null) {
             server.close();
         } else {
             ports.close();
         }
+        if (tasks != null) {
+            tasks.close();
+        }
     }
 
     @Override
     public void close() {
-        if (client != null) {
-            client.close();
-        }
-        stopServing();
-        cursors.close();
-        access.close();
+        Closer.runAll(
+                () -> Optional.ofNullable(client).ifPresent(ClusterClient::close),
+                this::stopServing,
+                cursors::close,
+                access::close);
     }
 }

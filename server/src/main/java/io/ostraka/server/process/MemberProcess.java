@@ -20,6 +20,8 @@ import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.HybridClock;
+import io.ostraka.core.task.Closer;
+import io.ostraka.core.task.ThreadOwner;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.FailedEntries;
 import io.ostraka.node.command.NodeCommands;
@@ -153,6 +155,7 @@ public final class MemberProcess implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
 
     private final Foundation foundation;
+    private final ThreadOwner threads;
     private final Settings settings;
     private final Member member;
     private final Health health = new Health();
@@ -169,26 +172,32 @@ public final class MemberProcess implements AutoCloseable {
     private boolean stopping;
     private boolean closed;
 
-    private MemberProcess(ProcessSettings process, Settings settings, Consumer<Member> dataCheck) {
+    private MemberProcess(
+            ProcessSettings process,
+            Settings settings,
+            Foundation foundation,
+            ThreadOwner threads,
+            Consumer<Member> dataCheck) {
         this.settings = settings;
+        this.foundation = foundation;
+        this.threads = threads;
         balancerLimits = settings.balancer;
-        foundation = new Foundation(process, "mongod");
         CompletableFuture<ClusterClient> client = new CompletableFuture<>();
-        Member opened = null;
-        LuceneSearch searching = null;
+        Closer opened = new Closer();
         try {
             ShardGuard guard = new ShardGuard(settings.kind == Kind.CONFIG);
-            opened = Member.openOrResync(
+            member = Member.openOrResync(
                     memberSettings(process, guard, client),
                     () -> Stamp.fresh(
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     // A host reopens a member by itself, and must not wipe one that an operator has to look at.
                     error -> !(process.host().isPresent() && hasFailedEntry(settings.folder))
                             && canResync(error, process.clock()));
-            member = opened;
+            opened.add(member::close);
             dataCheck.accept(member);
             synonyms = new SynonymCollections(member, this::configServers, config -> clusterServices(process, config));
-            searching = new LuceneSearch(new SearchParts(
+            opened.add(synonyms::close);
+            search = new LuceneSearch(new SearchParts(
                     settings.folder.resolve("search"),
                     member.snapshots(),
                     member::truncate,
@@ -196,7 +205,7 @@ public final class MemberProcess implements AutoCloseable {
                     member.diskMonitor(),
                     member.taskRunner(),
                     process.clock()));
-            search = searching;
+            opened.add(search::close);
             member.snapshots().useSearch(search);
             member.history().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
@@ -244,19 +253,18 @@ public final class MemberProcess implements AutoCloseable {
                     cluster.gate(),
                     analyzer,
                     mirrored);
+            if (settings.kind == Kind.CONFIG) {
+                foundation.dispatcher().serveAsConfigServer();
+            }
             trackUsage();
             member.set().identity().checkForOriginal(member.internal("startup", Deadline.never(process.clock())));
             startTasks(process);
-        } catch (RuntimeException e) {
+        } catch (RuntimeException | Error e) {
             client.completeExceptionally(e);
-            foundation.close();
-            if (searching != null) {
-                searching.close();
+            opened.add(foundation::close);
+            try (opened) { // A failure to close must not hide the cause.
+                throw e;
             }
-            if (opened != null) {
-                opened.close();
-            }
-            throw e;
         }
     }
 
@@ -281,7 +289,7 @@ public final class MemberProcess implements AutoCloseable {
                 .every(MissingIndexes.INTERVAL, missingIndexes::update);
         foundation.tasks().housekeeping("housekeeping", () -> {
             // This comes first, because any other step can throw once the store has failed.
-            Optional<? extends Throwable> failure = member.failure();
+            Optional<? extends Throwable> failure = member.failure().or(threads::failure);
             if (failure.isPresent()) {
                 failStop(failure.get(), process.hooks());
                 return;
@@ -314,7 +322,7 @@ public final class MemberProcess implements AutoCloseable {
                     .addKeyValue("id", 23089)
                     .setCause(cause)
                     .log("Member {} is stopping after a fatal error: {}", address(), cause.toString());
-            hooks.failed(cause);
+            ThreadOwner.run(null, () -> hooks.failed(cause));
             Async.platformExecutor("fail-stop").execute(this::close);
             stopping = true; // Set last, so that the next check repeats steps that ran out of heap.
         }
@@ -341,7 +349,7 @@ public final class MemberProcess implements AutoCloseable {
                         settings.alone,
                         client::join,
                         RaftTimes.DEFAULT,
-                        RaftLimits.forOplog(settings.oplog.bytes())),
+                        RaftLimits.forOplog(settings.oplog.bytes(), settings.oplog.shared())),
                 consent(),
                 process.clock(),
                 process.ids());
@@ -415,7 +423,9 @@ public final class MemberProcess implements AutoCloseable {
 
     /** Starts a member, unless {@code dataCheck} throws. That runs before the member accepts any connection. */
     public static MemberProcess start(ProcessSettings process, Settings settings, Consumer<Member> dataCheck) {
-        return new MemberProcess(process, settings, dataCheck);
+        Foundation foundation = new Foundation(process, "mongod");
+        ThreadOwner threads = new ThreadOwner(settings.setName + "/" + foundation.address());
+        return ThreadOwner.call(threads, () -> new MemberProcess(process, settings, foundation, threads, dataCheck));
     }
 
     private CommandTable table(QueryAnalyzer analyzer, ClusterFence fence) {
@@ -591,17 +601,14 @@ public final class MemberProcess implements AutoCloseable {
         return closed;
     }
 
-    /** Stops: no new requests, then the background work, then the store. */
+    /** Stops: no new requests, then the background work, then the store. Throws the first error after all steps have run. */
     @Override
     public synchronized void close() {
         if (closed) {
             return;
         }
         closed = true;
-        foundation.close();
-        search.close();
-        synonyms.close();
-        member.close();
+        ThreadOwner.run(threads, () -> Closer.runAll(foundation::close, search::close, synonyms::close, member::close));
     }
 
     public MonitoredProcess monitored() {

@@ -68,27 +68,6 @@ public record ProcessSettings(
         public static Limits ofConnections(int maxConnections) {
             return new Limits(ServerLimits.DEFAULT.withMaxConnections(maxConnections), ClientLimits.DEFAULT);
         }
-
-        /** Divides the connections that get a platform thread. */
-        public Limits sharedBy(int processes) {
-            int share = Math.max(1, processes);
-            return new Limits(
-                    new ServerLimits(
-                            server.maxConnections(),
-                            Math.ceilDiv(server.platformConnections(), share),
-                            server.perClusterConnection(),
-                            server.sends(),
-                            server.receives(),
-                            server.abandoned(),
-                            server.closes()),
-                    new ClientLimits(
-                            client.connectionsPerPeer(),
-                            client.exclusivePerPeer(),
-                            Math.ceilDiv(client.platformReaders(), share),
-                            client.connects(),
-                            client.silence(),
-                            client.signOfLife()));
-        }
     }
 
     public ProcessSettings {

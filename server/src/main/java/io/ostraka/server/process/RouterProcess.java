@@ -2,6 +2,7 @@ package io.ostraka.server.process;
 
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.dispatch.Command;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
 import io.ostraka.wire.transport.Acceptor;
@@ -62,6 +63,7 @@ public final class RouterProcess implements AutoCloseable {
         CertificateWatch.start(settings, ports::address, router.tasks(), router.health());
         balancerPort.acceptors().forEach(router::serveLoadBalancer);
         ports.serve(router::serve);
+        SharedJvm.addRouter(this);
     }
 
     /**
@@ -102,6 +104,7 @@ public final class RouterProcess implements AutoCloseable {
 
     @Override
     public void close() {
+        SharedJvm.remove(this);
         router.close();
         access.close();
         spill.close();

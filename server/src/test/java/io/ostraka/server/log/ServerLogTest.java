@@ -7,6 +7,8 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import ch.qos.logback.classic.Level;
 import ch.qos.logback.classic.LoggerContext;
 import ch.qos.logback.classic.spi.LoggingEvent;
+import io.ostraka.core.memory.SharedJvm;
+import io.ostraka.core.task.ThreadOwner;
 import java.io.ByteArrayOutputStream;
 import java.io.IOException;
 import java.io.PrintStream;
@@ -14,6 +16,7 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.function.Supplier;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -55,6 +58,24 @@ class ServerLogTest {
             log.write(event("second"));
         }
         assertThat(Files.readAllLines(file)).hasSize(3).startsWith("{trunc");
+    }
+
+    @Test
+    void namesTheMemberOnlyInASharedProcess() {
+        ThreadOwner member = new ThreadOwner("shard0/a:27019");
+        Supplier<String> line =
+                () -> CompletableFuture.supplyAsync(() -> JsonLine.of(event("first")), Thread::startVirtualThread)
+                        .join();
+        assertThat(ThreadOwner.call(member, line)).doesNotContain("member");
+        SharedJvm.addMember(member);
+        SharedJvm.addRouter(this);
+        try {
+            assertThat(ThreadOwner.call(member, line)).contains("\"member\": \"shard0/a:27019\"");
+            assertThat(line.get()).doesNotContain("member");
+        } finally {
+            SharedJvm.remove(member);
+            SharedJvm.remove(this);
+        }
     }
 
     private static ServerLog logTo(Path file) {

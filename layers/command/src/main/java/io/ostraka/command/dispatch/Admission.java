@@ -6,6 +6,7 @@ import static io.ostraka.core.error.ErrorCode.TEMPORARILY_UNAVAILABLE;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.memory.HeapShare;
+import io.ostraka.core.memory.SharedCounter;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Waits;
@@ -26,6 +27,11 @@ public final class Admission {
     private static final long KILL_CHECK_MILLIS = 1_000;
     private static final long HEAP_BYTES_PER_REQUEST = 128 << 10;
 
+    private static final int CLUSTER_REQUESTS = 10_000;
+
+    /** The started internal requests of all members in the JVM. */
+    private static final SharedCounter STARTED_INTERNAL = new SharedCounter();
+
     private record Limits(Semaphore started, RunPermits working) {
         static Limits of(int working) {
             return new Limits(new Semaphore(Math.max(maxStarted(), working), true), new RunPermits(working));
@@ -34,6 +40,7 @@ public final class Admission {
 
     private final Limits clients;
     private final Limits cluster;
+    private final SharedCounter.Part startedInternal = STARTED_INTERNAL.newPart();
 
     public Admission(int ofClients, int ofCluster) {
         clients = Limits.of(ofClients);
@@ -42,7 +49,7 @@ public final class Admission {
 
     /** Lets 1,000 client requests and 10,000 internal requests work at once. */
     public static Admission standard() {
-        return new Admission(1_000, 10_000);
+        return new Admission(1_000, CLUSTER_REQUESTS);
     }
 
     /** The number of started requests that fit into the heap. */
@@ -67,9 +74,23 @@ public final class Admission {
         acquire(limits.started, operation);
         try {
             acquire(limits.working, operation);
-            return limits.working.runAndRelease(command);
+            return limits.working.runAndRelease(operation.client().ofCluster() ? () -> runInternal(command) : command);
         } finally {
             limits.started.release();
+        }
+    }
+
+    /** Rejects a request if the JVM is at its limit and this member is above its share. A lone member never is. */
+    private <T> T runInternal(Supplier<T> command) {
+        try {
+            if (!startedInternal.allows(startedInternal.add(1), Math.max(maxStarted(), CLUSTER_REQUESTS))) {
+                throw TEMPORARILY_UNAVAILABLE
+                        .because("Too many operations are running on the members of this process. Retry later.")
+                        .asOverload();
+            }
+            return command.get();
+        } finally {
+            startedInternal.add(-1);
         }
     }
 

@@ -84,6 +84,7 @@ public final class Dispatcher {
     private final Admission admission;
     private final KnownSessions sessions;
     private final DefaultConcerns concerns;
+    private volatile boolean configServer;
     private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
     private volatile ClientGate gate = ClientGate.OPEN;
@@ -271,6 +272,11 @@ public final class Dispatcher {
                 : member;
     }
 
+    /** Admits the cluster's requests ahead of those to the shards in this JVM, which can be waiting for them. */
+    public void serveAsConfigServer() {
+        configServer = true;
+    }
+
     /** Runs before anything is decoded. The server builds internal commands itself, in batches of bounded size. */
     private void admit(Message message, Client client, CompletableFuture<CommandException> killed) {
         Optional<Command<?>> command = table.find(String.valueOf(message.body().firstName()));
@@ -288,7 +294,9 @@ public final class Dispatcher {
         try (QueuedRequest queued = new QueuedRequest(
                 operations, command.isPresent(), () -> queued(name, message.body(), client, killed))) {
             memory.start(
-                    Ceiling.ofWork(client.ofCluster(), internal || message.isInTransaction()),
+                    Ceiling.ofWork(
+                            client.ofCluster(),
+                            internal || message.isInTransaction() || (client.ofCluster() && configServer)),
                     client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED,
                     parsedBytes,
                     clock,

@@ -101,10 +101,10 @@ public final class SlowOperations {
                     .filter(entry -> !entry.getKey().equals(database))
                     .mapToLong(entry -> heapBytes(entry.getValue()))
                     .sum();
-            if (others + heapBytes(settings) > HeapShare.PROFILER_FILTERS.bytes()) {
+            if (others + heapBytes(settings) > HeapShare.PROFILER_FILTERS.perMember()) {
                 throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                         "The profiler settings of all databases would use more than %d bytes. Remove or shorten some filters.",
-                        HeapShare.PROFILER_FILTERS.bytes());
+                        HeapShare.PROFILER_FILTERS.perMember());
             }
             profiled.put(database, settings);
         }

@@ -16,7 +16,9 @@ import org.bson.BsonString;
 /** How much time commands took on each collection, as {@code top} shows. Thread-safe. */
 public final class Usage {
     /** Limits memory use; further collections are not tracked. */
-    private static final long NAMESPACES = Math.min(10_000, HeapShare.COLLECTION_USAGE.bytes() / 4_096);
+    private static final long NAMESPACES = 10_000;
+
+    private static final long ROW_BYTES = 4_096;
 
     /** Drivers keep these waiting for ten seconds, which would dominate the totals. */
     private static final Set<String> AWAITING = Set.of("hello", "isMaster");
@@ -113,7 +115,7 @@ public final class Usage {
             if (!perCollection
                     || command.name().equals("drop")
                     || namespace.contains(".$cmd")
-                    || rows.size() >= NAMESPACES
+                    || rows.size() >= Math.min(NAMESPACES, HeapShare.COLLECTION_USAGE.perMember() / ROW_BYTES)
                     || namespace.length() > Namespace.MAX_BYTES) {
                 return;
             }

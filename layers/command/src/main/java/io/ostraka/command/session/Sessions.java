@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.SequencedSet;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.LongSupplier;
 import org.bson.BsonDateTime;
 
 /** The sessions seen by this process, with least-recently-used eviction. Thread-safe. */
@@ -29,7 +30,7 @@ public final class Sessions implements KnownSessions {
 
     private final Clock clock;
     private final Duration timeout;
-    private final int max;
+    private final LongSupplier max;
     private final Map<RawDocument, Use> lastUse = new ConcurrentHashMap<>();
 
     /** The same sessions, least recently used first. */
@@ -41,6 +42,11 @@ public final class Sessions implements KnownSessions {
 
     /** @param timeout how long a session may be left unused */
     public Sessions(int max, Clock clock, Duration timeout) {
+        this(() -> max, clock, timeout);
+    }
+
+    /** Creates sessions whose capacity can change. */
+    public Sessions(LongSupplier max, Clock clock, Duration timeout) {
         this.clock = clock;
         this.timeout = timeout;
         this.max = max;
@@ -56,7 +62,7 @@ public final class Sessions implements KnownSessions {
         Use last = lastUse.get(lsid);
         if (last == null
                 || now - last.queuedNanos() >= REQUEUE_NANOS
-                || lastUse.size() >= max
+                || lastUse.size() >= max.getAsLong()
                 || !lastUse.replace(lsid, last, new Use(now, clock.wallMillis(), last.queuedNanos()))) {
             requeue(lsid);
         }
@@ -66,7 +72,7 @@ public final class Sessions implements KnownSessions {
         long now = clock.nanos();
         lastUse.put(lsid, new Use(now, clock.wallMillis(), now));
         queue.addLast(lsid);
-        if (queue.size() > max) {
+        while (queue.size() > max.getAsLong()) {
             lastUse.remove(queue.removeFirst());
         }
     }

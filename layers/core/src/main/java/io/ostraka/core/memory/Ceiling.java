@@ -20,7 +20,7 @@ public enum Ceiling {
     CLUSTER(80),
     /** Statements of transactions, and requests that can no longer be repeated. */
     CLIENT_URGENT(90),
-    /** The same from other processes of the cluster, and internal commands. */
+    /** The same from other processes of the cluster, internal commands, and their requests to a config server. */
     CLUSTER_URGENT(100);
 
     private final int percent;
@@ -49,6 +49,10 @@ public enum Ceiling {
     /** Whether accounts can queue for this ceiling, and exceed it. The others are strict limits. */
     boolean queues() {
         return this != LOGIN && this != IDLE;
+    }
+
+    boolean isClient() {
+        return this == CLIENT_MESSAGE || this == CLIENT || this == CLIENT_URGENT;
     }
 
     boolean isWork() {

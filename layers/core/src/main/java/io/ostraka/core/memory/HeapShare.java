@@ -5,7 +5,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Every limit that grows with the Java heap, as a fraction of it. A user of a share may add a minimum or a maximum in bytes. The
- * shares are upper limits and reserve nothing.
+ * shares are upper limits for the whole JVM, and reserve nothing. A structure that each member has uses {@link #perMember}.
  */
 @NullMarked
 @Allowed("the one place that reads the size of the heap")
@@ -16,7 +16,8 @@ public enum HeapShare {
     PLAN_CACHE(Kind.CACHE, 32),
     REGULAR_EXPRESSIONS(Kind.CACHE, 32),
     COMPILED_DEFINITIONS(Kind.CACHE, 8),
-    PROFILER_ENTRIES(Kind.CACHE, 8),
+    PROFILER_ENTRIES(Kind.CACHE, 16),
+    RAFT_LOG_ENTRIES(Kind.CACHE, 16),
     COLLECTION_USAGE(Kind.CACHE, 32),
     ROUTING_TABLES(Kind.CACHE, 32),
     PAST_PLACEMENTS(Kind.CACHE, 128),
@@ -72,6 +73,9 @@ public enum HeapShare {
     /** The launchers set this property from {@code OSTRAKA_MEMORY}. */
     public static final String MEMORY_PROPERTY = "ostraka.memoryMegabytes";
 
+    /** The heap in which one member's limits of a fixed size fit. */
+    private static final long MEMBER_HEAP_BYTES = 512 << 20;
+
     private final Kind kind;
     private final int divisor;
 
@@ -86,5 +90,16 @@ public enum HeapShare {
 
     public long bytes() {
         return HEAP_BYTES / divisor;
+    }
+
+    /** Returns the part of one of the members that are open now. */
+    public long perMember() {
+        return bytes() / SharedJvm.members();
+    }
+
+    /** Reduces a member's limit of a fixed size while several members have less than 512 MB of the heap each. */
+    public static long scaled(long limit) {
+        int members = SharedJvm.members();
+        return limit * Math.clamp(HEAP_BYTES / MEMBER_HEAP_BYTES, 1, members) / members;
     }
 }

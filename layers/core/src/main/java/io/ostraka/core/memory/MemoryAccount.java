@@ -170,7 +170,7 @@ public final class MemoryAccount implements AutoCloseable {
     /** Secures room for this many more bytes, for a request that is about to become unrepeatable. */
     public synchronized void expect(long bytes) {
         long size = total() + bytes;
-        if (!closed && bytes > STEP_BYTES && size > admittedBytes && size <= pool.maxBytes()) {
+        if (!closed && bytes > STEP_BYTES && size > admittedBytes && size <= pool.maxBytes(ceiling)) {
             if (!grow(MemoryUse.DOCUMENTS, size, true)) {
                 throw exhausted(MemoryUse.DOCUMENTS, bytes);
             }
@@ -274,7 +274,7 @@ public final class MemoryAccount implements AutoCloseable {
 
     /** Returns an overload error if the bytes could fit later, and otherwise one that a retry will not cure. */
     private synchronized CommandException exhausted(MemoryUse use, long bytes) {
-        long limit = !ceiling.queues() ? pool.limit(ceiling) : pool.maxBytes();
+        long limit = !ceiling.queues() ? pool.limit(ceiling) : pool.maxBytes(ceiling);
         if (refusal != null && refusal.bytes() <= limit) {
             return overloaded(use, bytes);
         }

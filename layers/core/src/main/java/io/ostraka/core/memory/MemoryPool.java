@@ -9,6 +9,7 @@ import java.util.NavigableSet;
 import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLongArray;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -23,7 +24,7 @@ public final class MemoryPool {
     private static final Ceiling[] CEILINGS = Ceiling.values();
 
     /** Half of this JVM's heap. All members and routers in the JVM share it, because they share the heap. */
-    public static final MemoryPool HEAP = new MemoryPool(HeapShare.POOL.bytes());
+    public static final MemoryPool HEAP = new MemoryPool(HeapShare.POOL.bytes(), SharedJvm::hasRouterAndMember);
 
     /** The bytes granted to one account. Guarded by the pool. */
     static final class Grant {
@@ -61,6 +62,7 @@ public final class MemoryPool {
     }
 
     private final long capacity;
+    private final BooleanSupplier hasRouterAndMember;
     private final AtomicLongArray byUse = new AtomicLongArray(MemoryUse.values().length);
 
     /** The bytes under each ceiling, without those of the account that exceeds it. */
@@ -74,6 +76,11 @@ public final class MemoryPool {
     private volatile long total;
 
     public MemoryPool(long capacity) {
+        this(capacity, () -> false);
+    }
+
+    MemoryPool(long capacity, BooleanSupplier hasRouterAndMember) {
+        this.hasRouterAndMember = hasRouterAndMember;
         this.capacity = capacity;
     }
 
@@ -88,6 +95,14 @@ public final class MemoryPool {
     /** The most that all accounts can hold, including those that exceed their ceilings: 80% of the heap. */
     public long maxBytes() {
         return capacity * 8 / 5;
+    }
+
+    /**
+     * The total up to which accounts under a ceiling may grow. A router's requests wait for the members beside it, so they
+     * leave those 30% of the pool, which holds a write of the largest document in a heap of 512 MB.
+     */
+    long maxBytes(Ceiling ceiling) {
+        return ceiling.isClient() && hasRouterAndMember.getAsBoolean() ? capacity * 13 / 10 : maxBytes();
     }
 
     /** The most that one request can take when it is parsed, and again for its operators. */
@@ -190,7 +205,7 @@ public final class MemoryPool {
     }
 
     private boolean tryPlace(Grant grant, Ceiling ceiling, long bytes, boolean mayExceed) {
-        if (ceiling.queues() && total - grant.bytes + bytes > maxBytes()) {
+        if (ceiling.queues() && total - grant.bytes + bytes > maxBytes(ceiling)) {
             return false;
         }
         boolean fits = fits(grant, ceiling, bytes);

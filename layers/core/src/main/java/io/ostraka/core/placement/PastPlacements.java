@@ -45,7 +45,7 @@ public final class PastPlacements<T> {
 
     private synchronized T add(Key key, T value) {
         bytes += entries.putIfAbsent(key, value) == null ? size(value) : 0;
-        while (entries.size() > 1 && bytes > HeapShare.PAST_PLACEMENTS.bytes()) {
+        while (entries.size() > 1 && bytes > HeapShare.PAST_PLACEMENTS.perMember()) {
             bytes -= size(entries.pollFirstEntry().getValue());
         }
         return value;

@@ -184,7 +184,7 @@ public final class Task {
         String previous = lastError;
         lastError = failure.toString();
         if (failure instanceof Error) {
-            // A server process exits here. An embedded one continues, because its host may have filled the heap.
+            // A server stops the member or exits here. An embedded one continues: its host may have filled the heap.
             Thread.currentThread().getUncaughtExceptionHandler().uncaughtException(Thread.currentThread(), failure);
         } else if (ended || lastError.equals(previous)) {
             LOG.debug("Background task {} failed", name, failure);

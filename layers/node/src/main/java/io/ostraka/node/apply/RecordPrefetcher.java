@@ -29,8 +29,8 @@ final class RecordPrefetcher {
 
     private final Engine engine;
 
-    /** Idle threads end, so the pool needs no closing. */
-    private final ThreadPoolExecutor readers = new ThreadPoolExecutor(
+    /** Shared by the members of the JVM. Idle threads end, so the pool needs no closing. */
+    private static final ThreadPoolExecutor READERS = new ThreadPoolExecutor(
             THREADS,
             THREADS,
             1,
@@ -38,16 +38,19 @@ final class RecordPrefetcher {
             new LinkedBlockingQueue<>(),
             Thread.ofPlatform().daemon().name("prefetch-", 0).factory());
 
+    static {
+        READERS.allowCoreThreadTimeOut(true);
+    }
+
     RecordPrefetcher(Engine engine) {
         this.engine = engine;
-        readers.allowCoreThreadTimeOut(true);
     }
 
     /** Returns when all records have been read. */
     void prefetch(List<byte[]> proposals) {
         List<byte[]> keys = keys(proposals);
         AtomicInteger next = new AtomicInteger();
-        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> read(keys, next), readers))
+        CompletableFuture.allOf(Stream.generate(() -> CompletableFuture.runAsync(() -> read(keys, next), READERS))
                         .limit(Math.min(THREADS, Math.ceilDiv(keys.size(), MIN_KEYS_PER_THREAD)))
                         .toArray(CompletableFuture<?>[]::new))
                 .join();

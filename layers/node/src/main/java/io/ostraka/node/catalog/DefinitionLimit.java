@@ -9,8 +9,6 @@ import org.jspecify.annotations.NullMarked;
 /** Limits the views, validators and index definitions of a catalog, which stay in memory and are loaded at every start. */
 @NullMarked
 public final class DefinitionLimit {
-    private static final long MAX_BYTES = HeapShare.DEFINITIONS.bytes();
-
     /** Ordinary options and indexes are always accepted. */
     private static final long EXEMPT_BYTES = 32 << 10;
 
@@ -41,10 +39,11 @@ public final class DefinitionLimit {
                 total += heapBytes(index.definition().toDocument());
             }
         }
-        if (total > MAX_BYTES) {
+        long limit = HeapShare.DEFINITIONS.perMember();
+        if (total > limit) {
             throw ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
                     "Views, validators and index definitions would need about %d bytes, but the limit is %d. Drop or shorten some, or give the server a larger heap.",
-                    total, MAX_BYTES);
+                    total, limit);
         }
     }
 }

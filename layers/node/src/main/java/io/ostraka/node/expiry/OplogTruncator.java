@@ -4,6 +4,7 @@ import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
@@ -37,14 +38,29 @@ public final class OplogTruncator implements Task.Step {
      * @param bytes the minimum size to retain
      * @param everyBytes the bytes written between checks
      * @param retentionMillis the minimum retention time, regardless of size
+     * @param shared whether the members of the JVM divide {@code bytes} among them
      */
-    public record Limits(long bytes, long everyBytes, long retentionMillis) {
+    public record Limits(long bytes, long everyBytes, long retentionMillis, boolean shared) {
         public static final Limits DEFAULT = new Limits(512L << 20, 64L << 20, 0);
 
         /** A thousand years. */
         public static final int RETENTION_HOURS_MAX = 8_766_000;
 
         private static final int MEGABYTE = 20;
+
+        public Limits(long bytes, long everyBytes, long retentionMillis) {
+            this(bytes, everyBytes, retentionMillis, false);
+        }
+
+        /** Returns the default limits, which the members in a directory share. */
+        public static Limits standard(Path directory) {
+            return new Limits((long) defaultMegabytes(directory) << MEGABYTE, DEFAULT.everyBytes, 0, true);
+        }
+
+        /** Returns the limits of one of the members that are open now. */
+        public Limits perMember() {
+            return shared ? of(SharedJvm.logShare(bytes), retentionMillis) : this;
+        }
 
         /** Returns limits with a check interval that suits the size. */
         public static Limits of(long bytes, long retentionMillis) {
@@ -63,7 +79,7 @@ public final class OplogTruncator implements Task.Step {
 
         /** Returns these limits with a minimum retention time. */
         public Limits retaining(double hours) {
-            return new Limits(bytes, everyBytes, Math.round(hours * 3_600_000));
+            return new Limits(bytes, everyBytes, Math.round(hours * 3_600_000), shared);
         }
 
         public int megabytes() {

@@ -1,6 +1,7 @@
 package io.ostraka.node.heat;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -34,7 +35,7 @@ final class KeyArchive {
 
     void add(KeyHistory.Window window) {
         if (!pending.isEmpty()
-                && (pendingBytes > MAX_BYTES / 8
+                && (pendingBytes > HeapShare.scaled(MAX_BYTES) / 8
                         || window.startMillis() / MIN_STEP_MILLIS
                                 != pending.getFirst().startMillis() / MIN_STEP_MILLIS)) {
             flush();
@@ -50,18 +51,20 @@ final class KeyArchive {
         }
         pending.clear();
         pendingBytes = 0;
-        if (mergedBytes > MAX_BYTES * 3 / 4) {
+        if (mergedBytes > HeapShare.scaled(MAX_BYTES) * 3 / 4) {
             shrink();
         }
     }
 
     /** Gives up resolution first, and the oldest windows last. */
     private void shrink() {
-        for (long step = 2 * MIN_STEP_MILLIS; step <= MAX_STEP_MILLIS && mergedBytes > MAX_BYTES / 2; step *= 2) {
+        for (long step = 2 * MIN_STEP_MILLIS;
+                step <= MAX_STEP_MILLIS && mergedBytes > HeapShare.scaled(MAX_BYTES) / 2;
+                step *= 2) {
             merged = new ArrayDeque<>(merge(merged, step, KEYS_PER_WINDOW));
             mergedBytes = merged.stream().mapToLong(KeyHistory.Window::bytes).sum();
         }
-        while (mergedBytes > MAX_BYTES / 2) {
+        while (mergedBytes > HeapShare.scaled(MAX_BYTES) / 2) {
             mergedBytes -= merged.remove().bytes();
         }
     }

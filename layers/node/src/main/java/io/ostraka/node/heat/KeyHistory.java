@@ -3,6 +3,7 @@ package io.ostraka.node.heat;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
@@ -71,7 +72,7 @@ final class KeyHistory {
 
     synchronized void expire(long nowMillis) {
         while (!detailed.isEmpty()
-                && (detailedBytes > MAX_BYTES / 2
+                && (detailedBytes > HeapShare.scaled(MAX_BYTES) / 2
                         || nowMillis - detailed.getFirst().endMillis() > DETAILED_MILLIS)) {
             Window oldest = detailed.remove();
             detailedBytes -= oldest.bytes();
@@ -79,7 +80,7 @@ final class KeyHistory {
             thinnedBytes += thinned.getLast().bytes();
         }
         while (!thinned.isEmpty()
-                && (thinnedBytes > MAX_BYTES / 2
+                && (thinnedBytes > HeapShare.scaled(MAX_BYTES) / 2
                         || nowMillis - thinned.getFirst().endMillis() > retainedMillis)) {
             Window oldest = thinned.remove();
             thinnedBytes -= oldest.bytes();

@@ -11,18 +11,21 @@ public final class BulkLimits {
 
     private static final int FEW_DOCUMENTS = 8_192;
 
-    /** The entries that a build keeps in memory, for all its indexes together. */
-    static final int SORT_BYTES = Math.clamp(
-            HeapShare.INDEX_BUILD_SORT.bytes(),
-            (int) Math.min(16 << 20, HeapShare.SMALL_INDEX_BUILD_SORT.bytes()),
-            256 << 20);
-
     private BulkLimits() {}
+
+    /** Returns the size of the entries that a build keeps in memory, for all its indexes together. */
+    static int sortBytes() {
+        return Math.clamp(
+                HeapShare.INDEX_BUILD_SORT.perMember(),
+                Math.clamp(HeapShare.SMALL_INDEX_BUILD_SORT.perMember(), 1 << 20, 16 << 20),
+                256 << 20);
+    }
 
     /** Returns the number of threads that scan a collection. 1 means the calling thread. */
     public static int threads(long documents) {
         long available = Math.min(
-                Runtime.getRuntime().availableProcessors() / 2, HeapShare.SCAN_THREADS.bytes() / HEAP_BYTES_PER_THREAD);
+                Runtime.getRuntime().availableProcessors() / 2,
+                HeapShare.SCAN_THREADS.perMember() / HEAP_BYTES_PER_THREAD);
         return documents <= FEW_DOCUMENTS ? 1 : (int) Math.max(2, available);
     }
 }

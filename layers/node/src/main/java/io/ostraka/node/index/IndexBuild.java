@@ -68,7 +68,7 @@ final class IndexBuild {
         while (!ended) {
             try (RecordWatch watch = snapshots.watchRecords(collection);
                     SegmentSorter sorter =
-                            new SegmentSorter(idents.size(), BulkLimits.SORT_BYTES, spill, operation::checkAlive)) {
+                            new SegmentSorter(idents.size(), BulkLimits.sortBytes(), spill, operation::checkAlive)) {
                 scanSegment(sorter);
                 for (int i = 0; i < indexes.size(); i++) {
                     IndexEntry index = indexes.get(i);

@@ -30,9 +30,6 @@ public final class Profiles implements ProfileStore {
     /** What one may be made to hold: it is memory. */
     private static final long BYTES_MAX = 64 << 20;
 
-    /** The limit for the entries of all databases together. */
-    private static final long TOTAL_BYTES_MAX = HeapShare.PROFILER_ENTRIES.bytes();
-
     /** A command can name any database, so only this many get a profile implicitly. */
     private static final int DATABASES_MAX = 10_000;
 
@@ -81,7 +78,8 @@ public final class Profiles implements ProfileStore {
         }
         if (addedBytes.addAndGet(entry.size()) > BYTES) {
             addedBytes.set(0);
-            if (profiles.values().stream().mapToLong(ProfileCollection::bytes).sum() > TOTAL_BYTES_MAX) {
+            if (profiles.values().stream().mapToLong(ProfileCollection::bytes).sum()
+                    > HeapShare.PROFILER_ENTRIES.perMember()) {
                 profiles.values().forEach(ProfileCollection::halve);
             }
         }

@@ -3,6 +3,7 @@ package io.ostraka.node.member;
 import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.core.operation.TimeEncoding;
 import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.PastState;
@@ -130,7 +131,7 @@ public final class HistoryRetention {
 
     private long affordableFrom() {
         long allowance =
-                HistoryBudget.allowance(diskBytes.getAsLong(), monitor.status().spareBytes());
+                HistoryBudget.allowance(diskBytes.getAsLong(), monitor.status().spareBytes()) / SharedJvm.members();
         try (Snapshot snapshot = snapshots.open()) {
             return budget.affordableFrom(snapshot, machine.retainedDrops(), orphans.apply(snapshot), allowance);
         }

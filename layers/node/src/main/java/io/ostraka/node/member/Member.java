@@ -7,6 +7,7 @@ import io.ostraka.command.request.write.Bypass;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.core.operation.BackgroundScheduler;
 import io.ostraka.core.operation.Deadline;
@@ -14,6 +15,7 @@ import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.QueryTime;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.task.Closer;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
@@ -141,14 +143,21 @@ public final class Member implements AutoCloseable {
     /** Whether {@link #startMaintenance} was called. Guarded by {@link #localLock}. */
     private boolean maintaining;
 
+    /** Adds each part that needs closing to {@code opened}, so that a failed start leaves no thread or file behind. */
     private Member(
-            MemberSettings settings, DataFolder folder, Engine engine, AppliedMark mark, Optional<Member> owner) {
+            MemberSettings settings,
+            DataFolder folder,
+            Engine engine,
+            AppliedMark mark,
+            Optional<Member> owner,
+            Closer opened) {
         this.settings = settings;
         this.folder = folder;
         this.engine = engine;
         this.mark = mark;
         runner = owner.map(Member::taskRunner).orElseGet(() -> new TaskRunner(settings.clock()));
         tasks = runner.newScope();
+        opened.add(tasks::close);
         BackgroundScheduler background = runner.pacing();
         clock = new HybridClock(settings.clock());
         disk = owner.map(member -> member.disk).orElseGet(() -> diskAdmission(settings, engine));
@@ -162,6 +171,7 @@ public final class Member implements AutoCloseable {
                 settings.ids());
         machine = StateMachine.open(
                 engine, clock, folder.stamp().memberId(), Optional.of(mark), RaftFolder.hasLog(folder.path()));
+        opened.add(machine::close);
         snapshots = new Snapshots(engine, machine);
         changeStreams = new ChangeStreams(
                 snapshots, new SharedOplogReader(snapshots, tasks, SharedOplogReader.QUEUE_BYTES), settings.ids());
@@ -184,6 +194,7 @@ public final class Member implements AutoCloseable {
                 settings.ids(),
                 settings.replication(),
                 settings.opening()));
+        opened.add(() -> set.group().close());
 
         WriteAdmission admission =
                 new WriteAdmission(disk, () -> machine.state().preparedBytes(), settings.clock());
@@ -244,6 +255,7 @@ public final class Member implements AutoCloseable {
         machine.statistics().rowCounters().countUnless(this::isLeader);
         if (owner.isEmpty()) {
             settings.resources().pendingWrites().register(engine, settings.setName(), admission::pendingDiskBytes);
+            opened.add(() -> settings.resources().pendingWrites().unregister(engine));
         }
         profiles = new Profiles(snapshots);
         concerns = new StoredConcerns(this);
@@ -331,25 +343,23 @@ public final class Member implements AutoCloseable {
     /** Opens a member's replicated store or, with an {@code owner}, the store of its database {@code local}. */
     private static Member open(MemberSettings settings, Supplier<Stamp> fresh, Optional<Member> owner) {
         DataFolder folder = DataFolder.open(settings.folder(), settings.program(), fresh);
-        Engine engine = null;
-        AppliedMark mark = null;
-        try {
+        try (Closer opened = new Closer()) {
+            opened.add(folder::close);
+            if (owner.isEmpty()) {
+                SharedJvm.addMember(folder);
+                opened.add(() -> SharedJvm.remove(folder));
+            }
             folder.warnIfSplit();
-            engine = folder.openStore(settings.resources(), RaftFolder.hasLog(folder.path()));
-            mark = new AppliedMark(
+            Engine engine = folder.openStore(settings.resources(), RaftFolder.hasLog(folder.path()));
+            opened.add(engine::close);
+            AppliedMark mark = new AppliedMark(
                     owner.isPresent()
                             ? folder.path().resolveSibling(LOCAL_MARK)
                             : folder.path().resolve(MARK));
-            return new Member(settings, folder, engine, mark, owner);
-        } catch (RuntimeException e) {
-            if (mark != null) {
-                mark.close();
-            }
-            if (engine != null) {
-                engine.close();
-            }
-            folder.close();
-            throw e;
+            opened.add(mark::close);
+            Member member = new Member(settings, folder, engine, mark, owner, opened);
+            opened.keepOpen();
+            return member;
         }
     }
 
@@ -429,6 +439,8 @@ public final class Member implements AutoCloseable {
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
             engine.tuneCompaction();
+            engine.shareResources();
+            set.raft().ifPresent(group -> group.log().resizeCache());
             set.runMaintenance();
             stampFormat();
         });
@@ -748,25 +760,28 @@ public final class Member implements AutoCloseable {
             return;
         }
         closed = true;
+        Closer.runAll(
+                this::closeLocal,
+                () -> settings.resources().pendingWrites().unregister(engine),
+                tasks::end,
+                engine.files()::unfreeze,
+                () -> set.group().close(),
+                machine.progress()::close,
+                primaryServices::close,
+                machine::close,
+                engine::close,
+                tasks::close, // Closing the engine has ended a running compaction.
+                mark::close,
+                spilled::close,
+                folder::close,
+                () -> SharedJvm.remove(folder));
+    }
+
+    private void closeLocal() {
         synchronized (localLock) {
             if (local != null) {
                 local.close();
             }
-        }
-        settings.resources().pendingWrites().unregister(engine);
-        tasks.end();
-        engine.files().unfreeze();
-        set.group().close();
-        machine.progress().close();
-        primaryServices.close();
-        machine.close();
-        try {
-            engine.close();
-        } finally {
-            tasks.close(); // Closing the engine has ended a running compaction.
-            mark.close();
-            spilled.close();
-            folder.close();
         }
     }
 }

@@ -34,7 +34,7 @@ public final class OplogBounds implements Supplier<OplogTruncator.Limits> {
         if (known.isEmpty()) {
             known = Optional.of(stored().orElse(member.settings().oplog()));
         }
-        return known.get();
+        return known.get().perMember();
     }
 
     private Optional<OplogTruncator.Limits> stored() {

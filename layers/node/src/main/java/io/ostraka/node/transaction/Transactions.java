@@ -6,6 +6,7 @@ import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.LockHolder;
@@ -255,7 +256,7 @@ public final class Transactions {
         }
         open.put(transaction.lsid(), transaction);
         latest.putLast(transaction.lsid(), transaction.status());
-        if (latest.size() > MAX_SESSIONS) {
+        while (latest.size() > HeapShare.scaled(MAX_SESSIONS)) {
             latest.pollFirstEntry();
         }
         counters.started();

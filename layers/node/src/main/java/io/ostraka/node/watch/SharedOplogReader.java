@@ -3,6 +3,7 @@ package io.ostraka.node.watch;
 import io.ostraka.command.watch.ChangeStreamRequest;
 import io.ostraka.command.watch.EventCondition;
 import io.ostraka.command.watch.StreamPoll.OplogProgress;
+import io.ostraka.core.memory.HeapShare;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskScope;
@@ -221,7 +222,7 @@ public final class SharedOplogReader {
         toWake.addAll(holders);
         oldestFirst.add(queued);
         queuedBytes += queued.bytes;
-        while (queuedBytes > maxQueuedBytes) {
+        while (queuedBytes > HeapShare.scaled(maxQueuedBytes)) {
             evictOldest();
         }
     }

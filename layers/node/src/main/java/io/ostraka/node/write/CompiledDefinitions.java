@@ -15,8 +15,6 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 final class CompiledDefinitions<T> {
-    private static final long MAX_BYTES = HeapShare.COMPILED_DEFINITIONS.bytes();
-
     private final Map<Integer, T> byIdent = new ConcurrentHashMap<>();
     private long bytes;
 
@@ -26,7 +24,7 @@ final class CompiledDefinitions<T> {
     }
 
     synchronized T put(int ident, RawDocument definition, T compiled) {
-        if (bytes > MAX_BYTES) {
+        if (bytes > HeapShare.COMPILED_DEFINITIONS.perMember()) {
             byIdent.clear();
             bytes = 0;
         }

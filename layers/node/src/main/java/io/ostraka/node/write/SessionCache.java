@@ -2,6 +2,7 @@ package io.ostraka.node.write;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.memory.HeapShare;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
@@ -21,7 +22,7 @@ public final class SessionCache {
     private final Map<RawDocument, Stored> bySession = new LinkedHashMap<>() {
         @Override
         protected boolean removeEldestEntry(Map.Entry<RawDocument, Stored> eldest) {
-            return size() > MAX;
+            return size() > HeapShare.scaled(MAX);
         }
     };
 

@@ -3,6 +3,7 @@ package io.ostraka.node.write;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.HeapShare;
 import java.util.Collections;
 import java.util.LinkedHashMap;
 import java.util.List;
@@ -34,7 +35,7 @@ public final class WriteAttempts {
             throw superseded();
         }
         latest.putLast(lsid, attempt);
-        while (latest.size() > MAX_SESSIONS
+        while (latest.size() > HeapShare.scaled(MAX_SESSIONS)
                 || attempt.getTime() - latest.firstEntry().getValue().getTime() > RETENTION_SECONDS) {
             floor = Collections.max(List.of(floor, latest.pollFirstEntry().getValue()));
         }

@@ -29,10 +29,8 @@ public final class PlanCache {
     /** Plans kept in all; those used longest ago go first. */
     private static final int ENTRIES_MAX = 5_000;
 
-    private static final long BYTES_MAX = HeapShare.PLAN_CACHE.bytes();
-
     /** The size of the largest plan that is cached. */
-    public static final long ENTRY_BYTES_MAX = BYTES_MAX / 8;
+    public static final long ENTRY_BYTES_MAX = HeapShare.PLAN_CACHE.bytes() / 8;
 
     /**
      * A plan that won.
@@ -108,7 +106,7 @@ public final class PlanCache {
                 entryBytes.put(key, size);
                 bytes += size;
             }
-            while (entries.size() > ENTRIES_MAX || bytes > BYTES_MAX) {
+            while (entries.size() > ENTRIES_MAX || bytes > HeapShare.PLAN_CACHE.perMember()) {
                 remove(entries.firstEntry().getKey());
             }
         }
@@ -168,9 +166,10 @@ public final class PlanCache {
         long size = heapBytes(filter.query)
                 + new ValueSize("planCacheSetFilter").add(filter.indexes).heapBytes();
         filterBytes.keySet().retainAll(filters.keySet());
-        if (size + filterBytes.values().stream().mapToLong(Long::longValue).sum() > HeapShare.INDEX_FILTERS.bytes()) {
+        if (size + filterBytes.values().stream().mapToLong(Long::longValue).sum()
+                > HeapShare.INDEX_FILTERS.perMember()) {
             throw EXCEEDED_MEMORY_LIMIT.because(
-                    "Index filters would use more than %d bytes; clear some", HeapShare.INDEX_FILTERS.bytes());
+                    "Index filters would use more than %d bytes; clear some", HeapShare.INDEX_FILTERS.perMember());
         }
         Key key = new Key(collection, QueryShape.plain(filter.query));
         filterBytes.put(key, size);

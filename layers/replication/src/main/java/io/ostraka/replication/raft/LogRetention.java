@@ -1,7 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.file.Volume;
-import io.ostraka.core.memory.HeapShare;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.nio.file.Path;
@@ -22,9 +22,6 @@ final class LogRetention {
 
     /** A follower that replies but stores nothing for this long is stalled, as on a full disk or under fsyncLock. */
     private static final long STALL_NANOS = TimeUnit.SECONDS.toNanos(90);
-
-    /** Ratis keeps about 211 bytes of heap per log entry. */
-    private static final long MAX_ENTRIES = HeapShare.RAFT_LOG_INDEX.bytes() / 211;
 
     /** Lets a member catch up after a restart. Its disk is probably as full as this one, with no room for a checkpoint. */
     private static final long LOW_DISK_SEGMENTS = 2;
@@ -101,12 +98,14 @@ final class LogRetention {
 
     private long keptFloor() throws IOException {
         return floor(
-                diskLow ? Math.min(limits.keptBytes(), LOW_DISK_SEGMENTS * limits.segmentBytes()) : limits.keptBytes());
+                diskLow
+                        ? Math.min(limits.keptBytesPerMember(), LOW_DISK_SEGMENTS * limits.segmentBytes())
+                        : limits.keptBytesPerMember());
     }
 
     /** Returns the first index that the limits on disk space allow to keep for an unreachable follower. */
     long diskFloor() throws IOException {
-        return Math.max(keptFloor(), floor(Volume.freeBytes(group)));
+        return Math.max(keptFloor(), freeSpaceFloor());
     }
 
     private long oldestIndex(State state, long atMost) {
@@ -117,9 +116,13 @@ final class LogRetention {
                 .reduce(atMost, Math::min);
     }
 
-    /** The log may grow until it is as large as the remaining free disk space. */
     private long resourceFloor(long index) throws IOException {
-        return Math.max(index - MAX_ENTRIES, floor(Volume.freeBytes(group)));
+        return Math.max(index - RaftLimits.maxEntries(), freeSpaceFloor());
+    }
+
+    /** The logs of all members may grow until they are as large as the remaining free disk space. */
+    private long freeSpaceFloor() throws IOException {
+        return floor(Volume.freeBytes(group) / SharedJvm.members());
     }
 
     /** Returns the first index of the newest segments that hold {@code bytes}, or 0 if the log is smaller. */

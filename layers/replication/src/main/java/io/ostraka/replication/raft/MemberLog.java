@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogPosition;
+import io.ostraka.replication.raft.patch.LogCacheSize;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -127,6 +128,13 @@ public final class MemberLog {
                     .start(this::truncateInBackground);
         }
         return starts;
+    }
+
+    /** Fits the cache of log entries into this member's current part of the heap. Called about once a second. */
+    public void resizeCache() {
+        long bytes = RaftLimits.cacheBytes();
+        LogCacheSize.set(
+                division.get().getRaftLog(), bytes, Math.min(settings.log().segmentBytes(), bytes / 2));
     }
 
     private void truncateInBackground() {

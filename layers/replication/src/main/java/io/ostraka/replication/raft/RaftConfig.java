@@ -15,6 +15,9 @@ final class RaftConfig {
     /** The most of a body in one entry; below half of what Ratis sends at once, above which a leader would step down. */
     static final int PART_BYTES = 1 << 20;
 
+    /** The most that Ratis sends at once. */
+    private static final int REQUEST_BYTES = 5 * PART_BYTES / 2;
+
     /** A chunk can wait for the sync of a whole file. */
     static final long CHECKPOINT_CHUNK_TIMEOUT_MILLIS = 30_000;
 
@@ -47,7 +50,10 @@ final class RaftConfig {
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(limits.segmentBytes()));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
-        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf("32MB"));
+        RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(RaftLimits.cacheBytes()));
+        // Each member allocates this outside the heap. It must hold the largest request and a checksum.
+        RaftServerConfigKeys.Log.setWriteBufferSize(properties, SizeInBytes.valueOf(REQUEST_BYTES + Long.BYTES));
+        RaftServerConfigKeys.Log.Appender.setBufferByteLimit(properties, SizeInBytes.valueOf(REQUEST_BYTES));
         RaftServerConfigKeys.Log.setPreallocatedSize(properties, SizeInBytes.valueOf("1MB"));
         RaftServerConfigKeys.Log.setPurgeUptoSnapshotIndex(properties, true);
         RaftServerConfigKeys.Log.setPurgeGap(properties, 1);

@@ -414,9 +414,7 @@ public final class RaftGroup implements ReplicaGroup {
 
         @Override
         public boolean applied(long bytes, long entries) {
-            boolean due = bytes >= settings.log().checkpointBytes()
-                    || entries >= settings.log().checkpointEntries();
-            return due && log.startTruncation();
+            return settings.log().isTruncationDue(bytes, entries) && log.startTruncation();
         }
     }
 

@@ -31,7 +31,7 @@ public final class SortSpace {
 
     /** Returns the memory of one clone. */
     long memoryBytes() {
-        return memoryBytes / Math.max(1, users.size());
+        return Math.min(memoryBytes, HeapShare.RESHARDING_SORT.perMember()) / Math.max(1, users.size());
     }
 
     void join(SortedClone clone) {

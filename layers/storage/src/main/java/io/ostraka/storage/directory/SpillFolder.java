@@ -2,6 +2,8 @@ package io.ostraka.storage.directory;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.memory.SharedCounter;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.storage.Rows;
 import java.io.BufferedInputStream;
 import java.io.BufferedOutputStream;
@@ -37,14 +39,19 @@ public final class SpillFolder implements AutoCloseable {
     private static final int HEADER_BYTES = 2 * Integer.BYTES;
     private static final int BUFFER_BYTES = 64 << 10;
 
+    /** The files of all servers in the JVM, which share a disk. */
+    private static final SharedCounter ON_DISK = new SharedCounter();
+
     private final Path path;
     private final long minLimit;
     private final LongSupplier spareBytes;
     private final LongConsumer admission;
-    private final AtomicLong bytes = new AtomicLong();
+    private final SharedCounter.Part bytes;
     private final AtomicLong files = new AtomicLong();
 
-    private SpillFolder(Path path, long minLimit, LongSupplier spareBytes, LongConsumer admission) {
+    private SpillFolder(
+            Path path, long minLimit, LongSupplier spareBytes, LongConsumer admission, SharedCounter counter) {
+        bytes = counter.newPart();
         this.admission = admission;
         this.path = path;
         this.minLimit = minLimit;
@@ -53,16 +60,17 @@ public final class SpillFolder implements AutoCloseable {
 
     /** Opens the folder within a data folder; what another run has left in it goes. */
     public static SpillFolder open(Path dataFolder, long bytesMax) {
-        return open(dataFolder, bytesMax, () -> 0, _ -> {});
+        return open(dataFolder, bytesMax, () -> 0, _ -> {}, new SharedCounter());
     }
 
     /** Opens the directory with a limit that follows the free space of its disk. */
     public static SpillFolder open(Path dataFolder, DiskMonitor disk) {
-        return open(dataFolder, SMALL_BYTES, () -> disk.status().spareBytes(), disk::admitTemporary);
+        return open(dataFolder, SMALL_BYTES, () -> disk.status().spareBytes(), disk::admitTemporary, ON_DISK);
     }
 
-    private static SpillFolder open(Path dataFolder, long minLimit, LongSupplier spareBytes, LongConsumer admission) {
-        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), minLimit, spareBytes, admission);
+    private static SpillFolder open(
+            Path dataFolder, long minLimit, LongSupplier spareBytes, LongConsumer admission, SharedCounter counter) {
+        SpillFolder folder = new SpillFolder(dataFolder.resolve(NAME), minLimit, spareBytes, admission, counter);
         folder.empty();
         return folder;
     }
@@ -88,7 +96,7 @@ public final class SpillFolder implements AutoCloseable {
 
     /** Returns the current limit. It leaves half of a large disk's spare space, so that a query cannot stop writes. */
     public long maxBytes() {
-        return Math.max(minLimit, (spareBytes.getAsLong() + bytes()) / 2);
+        return bytes.allowance(Math.max(minLimit, (spareBytes.getAsLong() + bytes() + bytes.others()) / 2));
     }
 
     /** Returns by how much the files can grow within the limit and above the disk reserve. */
@@ -123,9 +131,9 @@ public final class SpillFolder implements AutoCloseable {
 
     private boolean take(long more) {
         admission.accept(more);
-        long total = bytes.addAndGet(more);
-        if (total > minLimit && total > maxBytes()) {
-            bytes.addAndGet(-more);
+        long total = bytes.add(more);
+        if (total > minLimit / SharedJvm.servers() && total > maxBytes()) {
+            bytes.add(-more);
             return false;
         }
         return true;
@@ -133,7 +141,7 @@ public final class SpillFolder implements AutoCloseable {
 
     private void delete(Path file, long size) {
         try {
-            bytes.addAndGet(-size);
+            bytes.add(-size);
             Files.deleteIfExists(file);
         } catch (IOException e) {
             throw new UncheckedIOException(e);

@@ -3,6 +3,7 @@ package io.ostraka.storage.journal;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageFailure;
 import java.io.IOException;
@@ -35,7 +36,6 @@ public final class JournalWriter {
     private final Path directory;
     private final LongSupplier flushedIndex;
     private final long segmentBytes;
-    private final long maxSegments;
     private final ByteBuffer buffer = JournalSegment.newBuffer();
 
     /** The first index of each segment, ascending. */
@@ -54,7 +54,6 @@ public final class JournalWriter {
         this.flushedIndex = flushedIndex;
         directory = engine.folder();
         segmentBytes = Math.min(MAX_SEGMENT_BYTES, engine.limits().journalBytes() / MIN_SEGMENTS);
-        maxSegments = engine.limits().journalBytes() / segmentBytes;
     }
 
     static String name(long firstIndex) {
@@ -93,6 +92,7 @@ public final class JournalWriter {
 
     /** Returns the oldest segment if it is obsolete, or else a new file. Keeps the journal near its limit. */
     private Path takeSpare() throws IOException {
+        long maxSegments = SharedJvm.logShare(engine.limits().journalBytes()) / segmentBytes;
         long flushed = recordFlushed();
         while (segments.size() > maxSegments && segments.get(2) <= flushed + 1) {
             Files.delete(path(segments.removeFirst()));

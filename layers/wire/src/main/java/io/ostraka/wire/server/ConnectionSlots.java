@@ -3,6 +3,7 @@ package io.ostraka.wire.server;
 import io.ostraka.core.file.FileDescriptors;
 import io.ostraka.core.file.FileDescriptors.ConnectionKind;
 import io.ostraka.core.memory.HeapShare;
+import io.ostraka.core.memory.SharedCounter;
 import java.net.InetAddress;
 import java.util.ArrayList;
 import java.util.Collections;
@@ -35,6 +36,11 @@ final class ConnectionSlots {
     /** Lets the servers of one process reach each other while clients hold most of its file descriptors. */
     private static final int MIN_SLOTS = 8;
 
+    private static final SharedCounter CONNECTIONS = new SharedCounter();
+
+    /** All connections of the JVM's other servers reduce this one's limit on unauthenticated ones, down to an equal share. */
+    private final SharedCounter.Part connections = CONNECTIONS.newPart();
+
     private final AtomicLong arrivals = new AtomicLong();
     private final int configuredLimit;
     private volatile int limit;
@@ -59,15 +65,16 @@ final class ConnectionSlots {
     /** Counts a new connection, and returns whether to call {@link #evict} before it takes a slot. */
     boolean needsEviction() {
         return isFull()
-                || (holders.size() > MAX_UNAUTHENTICATED && arrivals.incrementAndGet() % EVICTION_BATCH_DIVISOR == 0);
+                || (!connections.allows(holders.size(), MAX_UNAUTHENTICATED)
+                        && arrivals.incrementAndGet() % EVICTION_BATCH_DIVISOR == 0);
     }
 
     void take(ServerConnection connection) {
-        holders.add(connection);
+        connections.add(holders.add(connection) ? 1 : 0);
     }
 
     void release(ServerConnection connection) {
-        holders.remove(connection);
+        connections.add(holders.remove(connection) ? -1 : 0);
     }
 
     /**
@@ -77,8 +84,9 @@ final class ConnectionSlots {
     List<ServerConnection> evict(long nowNanos) {
         Map<Optional<InetAddress>, List<Candidate>> byAddress = candidatesByAddress(nowNanos);
         int unauthenticated = byAddress.values().stream().mapToInt(List::size).sum();
-        if (unauthenticated > MAX_UNAUTHENTICATED) {
-            return release(busiestAddressFirst(byAddress).limit(unauthenticated - MAX_UNAUTHENTICATED));
+        long allowed = connections.allowance(MAX_UNAUTHENTICATED);
+        if (unauthenticated > allowed) {
+            return release(busiestAddressFirst(byAddress).limit(unauthenticated - allowed));
         }
         int excess = isFull() ? unauthenticated - limit / 2 : 0;
         if (excess <= 0) {

@@ -1,9 +1,9 @@
 package io.ostraka.wire.transport;
 
 import io.ostraka.core.check.Check;
+import io.ostraka.core.memory.SharedCounter;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
-import java.util.concurrent.Semaphore;
 
 /**
  * Threads that read connections. The first ones are platform threads, which the kernel wakes directly when bytes arrive: a
@@ -15,12 +15,18 @@ public final class ReaderThreads {
     /** Room for documents nested as deep as may be, whatever the JVM gives other threads. */
     private static final long STACK_BYTES = 1 << 20;
 
-    private final Semaphore platform;
+    /** For all servers of the JVM. The connections among its members grow with the square of their number. */
+    private static final int MAX_IN_JVM = 640;
+
+    private static final SharedCounter PLATFORM_THREADS = new SharedCounter();
+
+    private final SharedCounter.Part platform = PLATFORM_THREADS.newPart();
+    private final int maxPlatform;
 
     /** @param platformThreads how many of those that run at a time are platform threads; 0 for none */
     public ReaderThreads(int platformThreads) {
         Check.that(platformThreads >= 0, "a number of threads is not negative");
-        platform = new Semaphore(platformThreads);
+        maxPlatform = platformThreads;
     }
 
     /** Starts one that nobody waits for. */
@@ -35,7 +41,8 @@ public final class ReaderThreads {
      * @param running the thread is put there before it starts; {@code work} takes it out
      */
     public void start(String name, Runnable work, Set<Thread> running) {
-        if (platform.tryAcquire()) {
+        long count = platform.add(1);
+        if (count <= maxPlatform && platform.allows(count, MAX_IN_JVM)) {
             Thread thread = Thread.ofPlatform()
                     .daemon()
                     .name(name)
@@ -44,7 +51,7 @@ public final class ReaderThreads {
                         try {
                             work.run();
                         } finally {
-                            platform.release();
+                            platform.add(-1);
                         }
                     });
             running.add(thread);
@@ -54,9 +61,9 @@ public final class ReaderThreads {
             } catch (OutOfMemoryError noneLeft) {
                 // So the JVM says it when the system gives it no more threads.
                 running.remove(thread);
-                platform.release();
             }
         }
+        platform.add(-1);
         Thread thread = Thread.ofVirtual().name(name).unstarted(work);
         running.add(thread);
         thread.start();

@@ -1,6 +1,7 @@
 package io.ostraka.node.command.write;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.memory.HeapShare;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.Optional;
@@ -52,7 +53,7 @@ final class RestoredBuckets {
         // The copy does not keep the request's buffer alive.
         buckets.put(new Key(series, id), RawDocument.of(bucket.toByteArray().clone()));
         bytes += bucket.size() + ENTRY_OVERHEAD_BYTES;
-        while (bytes > MAX_BYTES) {
+        while (bytes > HeapShare.scaled(MAX_BYTES) && buckets.size() > 1) {
             Key oldest = buckets.firstEntry().getKey();
             complete.remove(oldest.series);
             remove(oldest.series, oldest.bucket);

@@ -4,6 +4,7 @@ import java.lang.invoke.MethodHandle;
 import java.lang.invoke.MethodHandles;
 import java.lang.invoke.MethodType;
 import java.lang.invoke.VarHandle;
+import java.lang.reflect.Field;
 import java.util.concurrent.atomic.AtomicReference;
 import org.apache.ratis.server.RaftServer;
 import org.jspecify.annotations.NullMarked;
@@ -37,6 +38,18 @@ final class PrivateNames {
             return lookup(owner).findVarHandle(owner, name, type);
         } catch (ReflectiveOperationException e) {
             throw missing("field " + owner.getName() + "." + name + " of type " + type.getSimpleName(), e);
+        }
+    }
+
+    /** Resolves the setter of a final instance field, which a {@link VarHandle} cannot write. */
+    static MethodHandle finalSetter(Class<?> owner, Class<?> type, String name) {
+        var _ = field(owner, type, name);
+        try {
+            Field field = owner.getDeclaredField(name);
+            field.setAccessible(true);
+            return lookup(owner).unreflectSetter(field);
+        } catch (ReflectiveOperationException e) {
+            throw missing("writable field " + owner.getName() + "." + name, e);
         }
     }
 

@@ -2,11 +2,13 @@ package io.ostraka.replication.raft.patch;
 
 import static io.ostraka.replication.raft.patch.PrivateNames.constant;
 import static io.ostraka.replication.raft.patch.PrivateNames.field;
+import static io.ostraka.replication.raft.patch.PrivateNames.finalSetter;
 import static io.ostraka.replication.raft.patch.PrivateNames.method;
 import static io.ostraka.replication.raft.patch.PrivateNames.reference;
 import static io.ostraka.replication.raft.patch.PrivateNames.type;
 
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
@@ -42,6 +44,8 @@ public final class RatisInternals {
     private static final Class<?> TIMER = type("impl.FollowerState");
     private static final Class<?> CONFIGURATIONS = type("impl.ConfigurationManager");
     private static final Class<?> META_FILE = type("storage.RaftStorageImpl$MetaFile");
+    private static final Class<?> SEGMENTED_LOG = type("raftlog.segmented.SegmentedRaftLog");
+    private static final Class<?> CACHE = type("raftlog.segmented.SegmentedRaftLogCache");
 
     private static final MethodHandle GET_STATE = method(SERVER, STATE, "getState");
     private static final MethodHandle GET_ROLE = method(SERVER, ROLE, "getRole");
@@ -77,8 +81,11 @@ public final class RatisInternals {
     private static final VarHandle STORAGE_META_FILE = field(type("storage.RaftStorageImpl"), META_FILE, "metaFile");
     private static final VarHandle METADATA_WRITER =
             reference(META_FILE, type("storage.RaftStorageMetadataFileImpl"), "ref");
-    private static final VarHandle CACHE_EVICTION =
-            field(type("raftlog.segmented.SegmentedRaftLog"), AwaitToRun.class, "cacheEviction");
+    private static final VarHandle CACHE_EVICTION = field(SEGMENTED_LOG, AwaitToRun.class, "cacheEviction");
+
+    private static final VarHandle LOG_CACHE = field(SEGMENTED_LOG, CACHE, "cache");
+    private static final MethodHandle SET_SEGMENT_SIZE = finalSetter(SEGMENTED_LOG, long.class, "segmentMaxSize");
+    private static final MethodHandle SET_CACHE_SIZE = finalSetter(CACHE, long.class, "maxSegmentCacheSize");
 
     private RatisInternals() {}
 
@@ -171,6 +178,16 @@ public final class RatisInternals {
     /** Returns the thread that evicts log segments from the cache. */
     static AwaitToRun cacheEviction(RaftLog log) {
         return (AwaitToRun) CACHE_EVICTION.get(log);
+    }
+
+    /** Replaces the size of the log's cache, and the size at which it starts a new segment. */
+    static void setCacheLimits(RaftLog log, long cacheBytes, long segmentBytes) {
+        try {
+            call(SET_CACHE_SIZE, LOG_CACHE.get(log), cacheBytes);
+            call(SET_SEGMENT_SIZE, log, segmentBytes);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     private static @Nullable Object call(MethodHandle method, @Nullable Object... arguments) throws IOException {

@@ -20,6 +20,7 @@
  *       the state machine. See {@code RaftConfig}.
  *   <li>Ratis calls the state machine's {@code flush} on its log thread before each sync, and completes an append only after
  *       its truncation and its last entry. {@code LogDirectory} knows the steps of a truncation.
+ *   <li>The log reads its final fields for the segment size and the cache size on each use. See {@code LogCacheSize}.
  *   <li>A leader's first entry is a configuration, which Ratis reports before it reports the leader as ready.
  *   <li>A division implements {@code RaftServerAsynchronousProtocol}, and uses the writer of its term only through {@code
  *       RaftStorageMetadataFile}.
