@@ -16,6 +16,7 @@ public final class RecordWatch implements WriteListener, AutoCloseable {
     private final Set<WriteListener> registry;
     private final RecordSet changed = new RecordSet();
     private boolean allChanged;
+    private volatile boolean anyChanged;
 
     RecordWatch(int ident, Set<WriteListener> registry) {
         this.ident = ident;
@@ -26,16 +27,22 @@ public final class RecordWatch implements WriteListener, AutoCloseable {
         return allChanged || changed.contains(number);
     }
 
+    public boolean hasAnyChanged() {
+        return anyChanged;
+    }
+
     @Override
     public synchronized void wrote(Batch batch) {
         for (RecordTable table : batch.tables()) {
             if (table.ident() == ident) {
+                anyChanged = true;
                 LongStream.rangeClosed(table.numbers().first(), table.numbers().last())
                         .forEach(changed::add);
             }
         }
         for (Batch.Write write : batch.writes(Family.RECORDS)) {
             if (write.key().length >= Integer.BYTES && Keys.getInt(write.key(), 0) == ident) {
+                anyChanged = true;
                 if (write.kind() == Batch.Kind.DELETE_RANGE) {
                     allChanged = true;
                 } else {
@@ -47,6 +54,7 @@ public final class RecordWatch implements WriteListener, AutoCloseable {
 
     @Override
     public synchronized void storeReplaced() {
+        anyChanged = true;
         allChanged = true;
     }
 

@@ -11,9 +11,11 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.storage.RecordWatch;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -34,7 +36,15 @@ public final class StoredRules implements QueryRules {
 
     private record Known(ClusterRules rules, long atNanos) {}
 
+    /** The fence of the write block, which every routed write checks. It is valid until the collection of settings changes. */
+    private record Fence(Optional<BsonTimestamp> time, int ident, RecordWatch watch) {
+        boolean isCurrent(CollectionEntry settings) {
+            return ident == settings.ident() && !watch.hasAnyChanged();
+        }
+    }
+
     private final Member member;
+    private volatile Optional<Fence> fence = Optional.empty();
     private volatile Known known;
 
     StoredRules(Member member) {
@@ -125,13 +135,42 @@ public final class StoredRules implements QueryRules {
     @Override
     public void checkAdmitted(BsonTimestamp admittedAt) {
         boolean blocked = member.settings().guard().isOfShard()
-                ? setting(WriteBlock.SHARD_COPY_ID)
-                        .filter(copy ->
-                                copy.get("fence") instanceof BsonTimestamp fence && fence.compareTo(admittedAt) >= 0)
-                        .isPresent()
+                ? fenceTime().filter(time -> time.compareTo(admittedAt) >= 0).isPresent()
                 : all().parameters().writesBlocked();
         if (blocked) {
             throw ErrorCode.USER_WRITES_BLOCKED.because("User writes blocked by setUserWriteBlockMode");
+        }
+    }
+
+    private Optional<BsonTimestamp> fenceTime() {
+        return member.snapshots()
+                .catalog()
+                .find(SETTINGS)
+                .flatMap(settings -> fence.filter(last -> last.isCurrent(settings))
+                        .orElseGet(() -> readFence(settings))
+                        .time());
+    }
+
+    private synchronized Fence readFence(CollectionEntry settings) {
+        Optional<Fence> former = fence;
+        if (former.filter(last -> last.isCurrent(settings)).isPresent()) {
+            return former.get();
+        }
+        fence = Optional.empty();
+        former.ifPresent(old -> old.watch().close());
+        RecordWatch watch = member.snapshots().watchRecords(settings);
+        try {
+            Fence read = new Fence(
+                    setting(WriteBlock.SHARD_COPY_ID)
+                            .filter(copy -> copy.isTimestamp("fence"))
+                            .map(copy -> copy.getTimestamp("fence")),
+                    settings.ident(),
+                    watch);
+            fence = Optional.of(read);
+            return read;
+        } catch (RuntimeException e) {
+            watch.close();
+            throw e;
         }
     }
 }
