@@ -1,40 +1,68 @@
 package io.ostraka.core.bson;
 
+import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.Iterator;
+import java.util.LinkedHashSet;
+import java.util.Map;
+import java.util.NoSuchElementException;
 import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** A read-only document that stays encoded, and decodes a field each time it is read. It takes a fraction of the heap of a decoded one. */
+/** A view of a document. Iteration sees every occurrence of a repeated name, lookup the first. */
 @NullMarked
-public final class EncodedDocument extends BsonDocument {
+public final class EncodedDocument extends BsonDocument implements EncodedValue {
     private static final long serialVersionUID = 1;
-
-    /** The heap of this object, the unused map of its superclass, its raw document and the header of its array. */
-    public static final int OVERHEAD_BYTES = 128;
+    private static final int READS_BEFORE_INDEXING = 16;
 
     private final transient RawDocument raw;
+    private transient @Nullable Views largeParts;
+    private transient @Nullable FieldLookup lookup;
+    private transient int reads;
 
-    /** Copies the bytes, so that one element does not keep its whole array in memory. */
     EncodedDocument(RawDocument raw) {
-        this.raw = raw.compact();
+        this.raw = raw;
     }
 
+    @Override
     public RawDocument raw() {
         return raw;
     }
 
     @Override
+    public long partsHeapBytes() {
+        return Views.partsHeapBytes(raw, Decoding.FIELD_BYTES);
+    }
+
+    private @Nullable RawCursor find(Object name) {
+        if (!(name instanceof String text)) {
+            return null;
+        }
+        if (lookup == null && ++reads > READS_BEFORE_INDEXING && raw.size() >= Views.LARGE_BYTES) {
+            lookup = new FieldLookup(raw);
+        }
+        return lookup == null ? raw.find(text) : lookup.find(raw, text);
+    }
+
+    @Override
     public @Nullable BsonValue get(Object name) {
-        return name instanceof String text ? raw.get(text) : null;
+        RawCursor field = find(name);
+        if (field == null || field.valueSize() < Views.LARGE_BYTES) {
+            return field == null ? null : Views.of(field);
+        }
+        if (largeParts == null) {
+            largeParts = new Views();
+        }
+        return largeParts.remembered(field);
     }
 
     @Override
     public boolean containsKey(Object name) {
-        return name instanceof String text && raw.find(text) != null;
+        return find(name) != null;
     }
 
     @Override
@@ -44,32 +72,36 @@ public final class EncodedDocument extends BsonDocument {
 
     @Override
     public int size() {
-        return raw.decode().size();
+        return raw.count();
     }
 
     @Override
     public boolean containsValue(Object value) {
-        return raw.decode().containsValue(value);
+        return values().contains(value);
     }
 
     @Override
     public Set<String> keySet() {
-        return Collections.unmodifiableSet(raw.decode().keySet());
+        Set<String> names = new LinkedHashSet<>();
+        for (RawCursor field = raw.cursor(); field.next(); ) {
+            names.add(field.name());
+        }
+        return Collections.unmodifiableSet(names);
     }
 
     @Override
     public Collection<BsonValue> values() {
-        return Collections.unmodifiableCollection(raw.decode().values());
+        return new EncodedArray(raw);
     }
 
     @Override
     public Set<Entry<String, BsonValue>> entrySet() {
-        return Collections.unmodifiableSet(raw.decode().entrySet());
+        return new Fields();
     }
 
     @Override
     public BsonDocument clone() {
-        return raw.decode();
+        return raw.toBson();
     }
 
     @Override
@@ -85,5 +117,40 @@ public final class EncodedDocument extends BsonDocument {
     @Override
     public void clear() {
         throw new UnsupportedOperationException("An encoded document is read-only");
+    }
+
+    private final class Fields extends AbstractSet<Entry<String, BsonValue>> {
+        @Override
+        public int size() {
+            return raw.count();
+        }
+
+        @Override
+        public boolean contains(@Nullable Object field) {
+            return field instanceof Entry<?, ?> entry && entry.getValue().equals(get(entry.getKey()));
+        }
+
+        @Override
+        public Iterator<Entry<String, BsonValue>> iterator() {
+            RawCursor field = raw.cursor();
+            return new Iterator<>() {
+                private boolean more = field.next();
+
+                @Override
+                public boolean hasNext() {
+                    return more;
+                }
+
+                @Override
+                public Entry<String, BsonValue> next() {
+                    if (!more) {
+                        throw new NoSuchElementException();
+                    }
+                    Entry<String, BsonValue> entry = Map.entry(field.name(), Views.of(field));
+                    more = field.next();
+                    return entry;
+                }
+            };
+        }
     }
 }

@@ -38,8 +38,8 @@ final class MalformedString extends BsonString {
         if (value instanceof MalformedString malformed) {
             return malformed.utf8;
         }
-        return (value.isString()
-                        ? value.asString().getValue()
+        return (value instanceof BsonString text
+                        ? text.getValue()
                         : value.asSymbol().getSymbol())
                 .getBytes(StandardCharsets.UTF_8);
     }

@@ -199,14 +199,11 @@ public final class RawBuilder {
                 bytes((byte) 0x07, name, value.asObjectId().getValue().toByteArray());
             case BINARY -> binary(name, value.asBinary());
             case NULL -> header((byte) 0x0A, name);
-            case DOCUMENT -> {
-                if (value instanceof EncodedDocument encoded) {
-                    put(name, encoded.raw());
-                } else {
-                    openDocument(name).fields(value.asDocument()).close();
-                }
-            }
+            case DOCUMENT -> openDocument(name).fields(value.asDocument()).close();
             case ARRAY -> {
+                if (value instanceof EncodedValue view) {
+                    return putArray(name, view.raw());
+                }
                 openArray(name).checkDepth();
                 int position = 0;
                 for (BsonValue element : value.asArray()) {
@@ -223,6 +220,9 @@ public final class RawBuilder {
     /** Appends all fields of a decoded document. */
     RawBuilder fields(BsonDocument document) {
         checkDepth();
+        if (document instanceof EncodedValue view) {
+            return elements(view.raw());
+        }
         for (Map.Entry<String, BsonValue> field : document.entrySet()) {
             if (field.getKey().indexOf('\0') >= 0) {
                 throw new BsonSerializationException("A field name cannot contain a null character");
@@ -318,7 +318,14 @@ public final class RawBuilder {
         return bytes.length == length ? document : RawDocument.of(Arrays.copyOf(bytes, length));
     }
 
-    /** The same without a copy, for what is not kept: the array may be longer than the document. */
+    /** Closes everything, and returns a cursor on the first field. The builder must not be used afterwards. */
+    public RawCursor buildValue() {
+        RawCursor first = buildShortLived().cursor();
+        first.next();
+        return first;
+    }
+
+    /** Like {@link #build} without a copy, for what is not kept: the array may be longer than the document. */
     public RawDocument buildShortLived() {
         while (depth > 0) {
             end();

@@ -28,6 +28,11 @@ public final class RawValues {
         return MalformedString.decode(utf8, 0, utf8.length);
     }
 
+    /** Returns the bytes by which a string is encoded. The caller must not modify them. */
+    public static byte[] utf8(BsonString text) {
+        return MalformedString.bytesOf(text);
+    }
+
     /** Decodes a binary value from its stored content, which it takes over. */
     public static BsonBinary binary(byte subtype, byte[] content) {
         return subtype == OldBinary.SUBTYPE ? OldBinary.decode(content) : new BsonBinary(subtype, content);

@@ -7,9 +7,11 @@ import java.util.Iterator;
 import java.util.Map;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
+import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonRegularExpression;
+import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
@@ -69,23 +71,34 @@ public final class ValueOrder implements Comparator<BsonValue> {
         if (one instanceof BsonInt64 left && other instanceof BsonInt64 right) {
             return Long.compare(left.getValue(), right.getValue());
         }
+        if (one instanceof BsonDouble left && other instanceof BsonDouble right) {
+            return compareDoubles(left.getValue(), right.getValue());
+        }
         return compareAnyTypes(one, other);
     }
 
     private int compareAnyTypes(BsonValue one, BsonValue other) {
-        int byType = Integer.compare(canonicalType(one.getBsonType()), canonicalType(other.getBsonType()));
+        BsonType type = one.getBsonType();
+        BsonType otherType = other.getBsonType();
+        int byType = type == otherType ? 0 : Integer.compare(canonicalType(type), canonicalType(otherType));
         if (byType != 0) {
             return byType;
         }
-        return switch (one.getBsonType()) {
+        return switch (type) {
             case MIN_KEY, MAX_KEY, NULL, UNDEFINED, END_OF_DOCUMENT -> 0;
             case INT32, INT64, DOUBLE, DECIMAL128 -> compareNumbers(one, other);
             case STRING, SYMBOL ->
                 one instanceof MalformedString || other instanceof MalformedString
                         ? Arrays.compareUnsigned(MalformedString.bytesOf(one), MalformedString.bytesOf(other))
                         : compareText(text(one), text(other));
-            case DOCUMENT -> compareDocuments(one.asDocument(), other.asDocument());
-            case ARRAY -> compareArrays(one, other);
+            case DOCUMENT, ARRAY -> {
+                if (one instanceof EncodedValue left && other instanceof EncodedValue right) {
+                    yield compareFields(left.raw(), right.raw(), one.isDocument());
+                }
+                yield one.isDocument()
+                        ? compareDocuments(one.asDocument(), other.asDocument())
+                        : compareArrays(one, other);
+            }
             case BINARY -> compareBinary(one.asBinary(), other.asBinary());
             case OBJECT_ID ->
                 one.asObjectId().getValue().compareTo(other.asObjectId().getValue());
@@ -104,7 +117,9 @@ public final class ValueOrder implements Comparator<BsonValue> {
     }
 
     private static String text(BsonValue value) {
-        return value.isString() ? value.asString().getValue() : value.asSymbol().getSymbol();
+        return value instanceof BsonString text
+                ? text.getValue()
+                : value.asSymbol().getSymbol();
     }
 
     private static int compareRegex(BsonRegularExpression one, BsonRegularExpression other) {

@@ -1,19 +1,29 @@
 package io.ostraka.core.key;
 
 import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.bson.ValueOrder;
 import java.math.BigDecimal;
 import java.math.BigInteger;
+import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonNumber;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
 /** Writes a {@link KeyString} value by value. One thread. A builder can be ended several ways and goes on afterwards. */
 public final class KeyStringBuilder {
+    private static final long HASH_FACTOR = 0x9E3779B97F4A7C15L;
+
     private byte[] bytes = new byte[32];
     private int length;
     private byte[] types = new byte[8];
@@ -30,12 +40,35 @@ public final class KeyStringBuilder {
     }
 
     public KeyStringBuilder add(BsonValue value, boolean descending) {
-        if (value instanceof BsonInt32 number) {
-            return addWhole(number.getValue(), KeyCode.INT32, descending);
+        invert = (byte) (descending ? 0xFF : 0);
+        value(value);
+        invert = 0;
+        return this;
+    }
+
+    /** Removes all values, so that the builder can be used again. */
+    public KeyStringBuilder clear() {
+        length = 0;
+        typesLength = 0;
+        plainTypes = true;
+        return this;
+    }
+
+    /** Whether {@link #build} would return these bytes. */
+    public boolean matches(byte[] key) {
+        return Arrays.equals(bytes, 0, length, key, 0, key.length - 1);
+    }
+
+    /** Hashes the values so far. A client that does not know the seed cannot choose keys that collide. */
+    public int hash(long seed) {
+        long hash = seed + length;
+        for (int at = 0; at < length; at += Long.BYTES) {
+            // The capacity is a multiple of eight. The shift drops the bytes behind the key.
+            long word = Bytes.getLong(bytes, at) << Byte.SIZE * Math.max(0, at + Long.BYTES - length);
+            hash ^= word;
+            hash = Math.multiplyHigh(hash, HASH_FACTOR) ^ hash * HASH_FACTOR;
         }
-        return value instanceof BsonInt64 number
-                ? addLong(number.getValue(), descending)
-                : add(RawCursor.of(value), descending);
+        return Long.hashCode(hash);
     }
 
     /** Adds what a missing field is indexed as. */
@@ -52,15 +85,7 @@ public final class KeyStringBuilder {
 
     /** Adds a 64-bit number, as of a hashed field. */
     public KeyStringBuilder addLong(long value, boolean descending) {
-        return addWhole(value, KeyCode.INT64, descending);
-    }
-
-    private KeyStringBuilder addWhole(long value, int type, boolean descending) {
-        invert = (byte) (descending ? 0xFF : 0);
-        whole(value);
-        type(type);
-        invert = 0;
-        return this;
+        return add(new BsonInt64(value), descending);
     }
 
     /** The key of the values so far. */
@@ -108,11 +133,12 @@ public final class KeyStringBuilder {
 
     private void put(byte[] from, int at, int count) {
         if (bytes.length - length < count) {
-            bytes = Arrays.copyOf(bytes, Math.max(length * 2, length + count));
+            bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, (length + count + 7) & -Long.BYTES));
         }
         for (int i = 0; i < count; i++) {
-            bytes[length++] = (byte) (from[at + i] ^ invert);
+            bytes[length + i] = (byte) (from[at + i] ^ invert);
         }
+        length += count;
     }
 
     private void putBigEndian(long value, int size) {
@@ -127,6 +153,32 @@ public final class KeyStringBuilder {
         }
         types[typesLength++] = (byte) bits;
         plainTypes &= bits == 0;
+    }
+
+    private void value(BsonValue value) {
+        if (value instanceof BsonInt32 || value instanceof BsonInt64) {
+            whole(((BsonNumber) value).longValue());
+            type(value instanceof BsonInt32 ? KeyCode.INT32 : KeyCode.INT64);
+        } else if (value instanceof BsonString text) {
+            byte[] utf8 = RawValues.utf8(text);
+            put(KeyCode.STRING);
+            type(KeyCode.PLAIN_STRING);
+            text(utf8, 0, utf8.length);
+        } else if (value instanceof BsonDouble number) {
+            real(number.getValue());
+        } else if (value instanceof BsonDocument document && !(value instanceof EncodedValue)) {
+            put(KeyCode.DOCUMENT);
+            for (Map.Entry<String, BsonValue> field : document.entrySet()) {
+                byte[] name = field.getKey().getBytes(StandardCharsets.UTF_8);
+                put(ValueOrder.canonicalType(field.getValue().getBsonType()) + 2);
+                put(name, 0, name.length);
+                put(0);
+                value(field.getValue());
+            }
+            put(0);
+        } else {
+            value(RawCursor.of(value));
+        }
     }
 
     private void value(RawCursor value) {
@@ -201,13 +253,19 @@ public final class KeyStringBuilder {
     }
 
     private void text(byte[] from, int at) {
-        int size = Bytes.getInt(from, at) - 1;
-        for (int i = at + 4; i < at + 4 + size; i++) {
-            put(from[i]);
+        text(from, at + 4, at + 3 + Bytes.getInt(from, at));
+    }
+
+    private void text(byte[] from, int start, int end) {
+        int unwritten = start;
+        for (int i = start; i < end; i++) {
             if (from[i] == 0) {
+                put(from, unwritten, i + 1 - unwritten);
                 put(0xFF);
+                unwritten = i + 1;
             }
         }
+        put(from, unwritten, end - unwritten);
         put(0);
     }
 

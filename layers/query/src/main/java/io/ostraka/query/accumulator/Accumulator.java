@@ -20,6 +20,11 @@ public interface Accumulator {
         }
     }
 
+    /** Whether further values cannot change the result. */
+    default boolean isComplete() {
+        return false;
+    }
+
     /** Returns the final value, which may be missing. */
     BsonValue result();
 

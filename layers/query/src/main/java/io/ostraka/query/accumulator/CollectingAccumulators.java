@@ -3,6 +3,7 @@ package io.ostraka.query.accumulator;
 import static io.ostraka.core.error.ErrorCode.location;
 import static java.util.Objects.requireNonNull;
 
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.value.Values;
@@ -45,7 +46,7 @@ public final class CollectingAccumulators {
 
         @Override
         public void combine(BsonDocument partial) {
-            partial.getArray("v").forEach(this::add);
+            partial.getArray("v").forEach(value -> add(Views.detach(value)));
         }
     }
 
@@ -104,7 +105,7 @@ public final class CollectingAccumulators {
                         Values.typeName(value));
             }
             value.asDocument().forEach((name, field) -> {
-                BsonValue replaced = merged.put(name, field);
+                BsonValue replaced = merged.put(name, Views.detach(field));
                 if (replaced == null) {
                     size.grow(name.length(), ENTRY_BYTES);
                 } else {

@@ -35,6 +35,11 @@ final class SingleValueAccumulators {
         }
 
         @Override
+        public boolean isComplete() {
+            return any;
+        }
+
+        @Override
         public BsonValue result() {
             return value;
         }

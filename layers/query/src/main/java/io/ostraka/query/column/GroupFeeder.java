@@ -6,7 +6,6 @@ import io.ostraka.core.column.ColumnBlock;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.group.GroupExecutor;
 import io.ostraka.query.run.RunContext;
@@ -43,6 +42,7 @@ public final class GroupFeeder {
     /** The fields that the accumulators' expressions read. */
     private final Set<String> operandFields = new TreeSet<>();
 
+    private final List<Evaluator> evaluators;
     private final RunContext context;
     private final boolean supported;
     private final boolean unordered;
@@ -53,6 +53,9 @@ public final class GroupFeeder {
         this.group = group;
         this.context = context;
         timeField = layout.timeField();
+        evaluators = group.fields().stream()
+                .map(field -> new Evaluator(field.input(), context))
+                .toList();
         supported = group.part() != Stage.Group.Part.COMBINE
                 && analyze(group.id())
                 && group.fields().stream().allMatch(this::accepts);
@@ -207,8 +210,7 @@ public final class GroupFeeder {
             } else if (!isDirect(field.input())) {
                 for (int at = from; at < to; at++) {
                     context.interruption().check();
-                    accumulators[i].add(
-                            Evaluator.evaluate(field.input(), new Scope(operands.apply(rows[at]), context)));
+                    accumulators[i].add(evaluators.get(i).evaluate(operands.apply(rows[at])));
                 }
             } else if (constant.equals(ONE)
                     && (field.kind().name().equals("$sum")

@@ -8,6 +8,7 @@ import io.ostraka.query.group.GroupExecutor;
 import io.ostraka.query.plan.PlanNode;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import java.util.Iterator;
 import java.util.List;
 import org.jspecify.annotations.NullMarked;
@@ -32,7 +33,9 @@ final class ColumnScanning extends Operator {
         this.source = source;
         this.context = context;
         memory = new OperatorMemory("A time series scan", context);
-        groups = plan.group().map(group -> new GroupExecutor(group, context)).orElse(null);
+        groups = plan.group()
+                .map(group -> new GroupExecutor(group, new Slots(), context))
+                .orElse(null);
         scan = new SeriesScan(plan.query(), () -> source.blocks(plan.query().index()), context, counters::addDocuments);
     }
 

@@ -47,7 +47,11 @@ final class AccumulatingFunctions {
 
     private static BsonValue sum(List<BsonValue> values) {
         Total total = new Total();
-        values.stream().filter(Values::isNumber).forEach(total::add);
+        for (BsonValue value : values) {
+            if (Values.isNumber(value)) {
+                total.add(value);
+            }
+        }
         return total.value();
     }
 

@@ -35,6 +35,7 @@ import static io.ostraka.core.error.ErrorCode.ZIP_NEEDS_ARRAYS;
 import static io.ostraka.core.error.ErrorCode.ZIP_NEEDS_INPUTS;
 import static io.ostraka.core.error.ErrorCode.location;
 
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.OperatorMemory;
@@ -45,6 +46,7 @@ import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
+import java.util.Iterator;
 import java.util.List;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -145,8 +147,27 @@ final class ArrayFunctions {
             throw IN_NEEDS_ARRAY.because(
                     "$in requires an array as a second argument, found: %s", Values.typeName(array));
         }
-        return Values.of(
-                array.asArray().stream().anyMatch(each -> context.collation().equal(each, value)));
+        return Values.of(position(array.asArray(), value, 0, Long.MAX_VALUE, context) >= 0);
+    }
+
+    /** Returns the first position of a value within a range, or -1. */
+    private static int position(BsonArray array, BsonValue value, long from, long to, RunContext context) {
+        if (array instanceof ConstantArray constant && constant.positions().isPresent()) {
+            int first =
+                    constant.positions().get().getOrDefault(context.collation().key(value), -1);
+            if (first < 0 || first >= from) {
+                return first < to ? first : -1;
+            }
+        }
+        Iterator<BsonValue> elements =
+                from == 0 ? array.iterator() : array.listIterator((int) Math.min(from, array.size()));
+        BsonValue wanted = context.collation().fold(value);
+        for (long i = from; i < to && elements.hasNext(); i++) {
+            if (ValueOrder.equal(context.collation().fold(elements.next()), wanted)) {
+                return (int) i;
+            }
+        }
+        return -1;
     }
 
     private static BsonValue indexOf(BsonValue[] arguments, RunContext context) {
@@ -159,13 +180,8 @@ final class ArrayFunctions {
         }
         BsonArray all = arguments[0].asArray();
         long from = arguments.length > 2 ? StringFunctions.position("$indexOfArray", arguments[2]) : 0;
-        long to = arguments.length > 3 ? StringFunctions.position("$indexOfArray", arguments[3]) : all.size();
-        for (long i = from; i < Math.min(to, all.size()); i++) {
-            if (context.collation().equal(all.get((int) i), arguments[1])) {
-                return new BsonInt32((int) i);
-            }
-        }
-        return new BsonInt32(-1);
+        long to = arguments.length > 3 ? StringFunctions.position("$indexOfArray", arguments[3]) : Long.MAX_VALUE;
+        return new BsonInt32(position(all, arguments[1], from, to, context));
     }
 
     /** @param noNumber the error for what is no number, {@code notWhole} the one for what is no whole one */

@@ -28,12 +28,12 @@ public final class ConstantFolder {
     private static final Set<String> DOCUMENT_VARIABLES = Set.of("ROOT", "CURRENT");
     private static final Set<String> OPERATION_VARIABLES = Set.of("NOW", "CLUSTER_TIME", "USER_ROLES");
 
-    private final Scope scope;
+    private final RunContext context;
     private final boolean knowsOperation;
     private final ValueSize size = new ValueSize("A constant");
 
     private ConstantFolder(RunContext context, boolean knowsOperation) {
-        this.scope = new Scope(RawDocument.EMPTY, context);
+        this.context = context;
         this.knowsOperation = knowsOperation;
     }
 
@@ -147,12 +147,12 @@ public final class ConstantFolder {
 
     private Optional<BsonValue> evaluate(Expression expression) {
         try {
-            BsonValue value = Evaluator.evaluate(expression, scope);
+            BsonValue value = Evaluator.evaluate(expression, RawDocument.EMPTY, context);
             return MemoryAccount.current().tryHoldExpansion(size.add(value).heapBytes())
                     ? Optional.of(value)
                     : Optional.empty();
         } catch (CommandException failed) {
-            scope.context().interruption().check();
+            context.interruption().check();
             return Optional.empty();
         }
     }

@@ -1,16 +1,16 @@
 package io.ostraka.query.expression;
 
-import io.ostraka.core.bson.CompactValues;
-import io.ostraka.core.bson.Decoding;
-import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.path.FieldPath;
+import io.ostraka.core.bson.EncodedValue;
+import io.ostraka.core.bson.Views;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.ValueSize;
+import io.ostraka.query.value.Values;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDateTime;
+import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonNumber;
@@ -24,14 +24,16 @@ import org.jspecify.annotations.Nullable;
  * Accounting follows the call stack: an operator notes {@link #mark} first, and its result then replaces its operands.
  */
 @NullMarked
-final class EvaluationMemory implements AutoCloseable {
-    /** Decoding a smaller document takes little memory, so it is not measured. */
-    private static final int SMALL_DOCUMENT_BYTES = 32 << 10;
+sealed class EvaluationMemory implements AutoCloseable permits Evaluation {
+    static final int ENTRY_HEAP_BYTES = 128;
+
+    /** Finding a field can scan this many bytes in the time of one unit of work. */
+    private static final int SCANNED_BYTES = 256;
 
     private static final int SMALL_OPERANDS = 64;
     private static final int WORK_BETWEEN_CHECKS = 4096;
     private static final int DECIMAL_WORK = 512;
-    private static final int ENTRY_HEAP_BYTES = 128;
+
     private static final int PAIR_HEAP_BYTES = 320;
 
     private final RunContext context;
@@ -63,10 +65,11 @@ final class EvaluationMemory implements AutoCloseable {
                 || result instanceof BsonBoolean
                 || result instanceof BsonDateTime
                 || result instanceof BsonNull
+                || result instanceof EncodedValue // Its bytes belong to the row.
                 || (result instanceof BsonString text && text.getValue().length() < SMALL_OPERANDS)) {
             held = mark;
             // A function of decimals, such as $acos, can take milliseconds.
-            addWork(result.isDecimal128() ? DECIMAL_WORK : 1);
+            addWork(result instanceof BsonDecimal128 ? DECIMAL_WORK : 1);
             return result;
         }
         ValueSize size = new ValueSize(operator).add(result);
@@ -83,64 +86,69 @@ final class EvaluationMemory implements AutoCloseable {
         }
     }
 
-    void beforeDecoding(RawDocument document) {
-        if (document.size() > SMALL_DOCUMENT_BYTES) {
-            holdTotal(held + Decoding.announce(Decoding.heapBytes(document, false)));
-            addWork(WORK_BETWEEN_CHECKS);
-        }
+    BsonValue read(PipelineRow row, int slot) {
+        addWork(row.size() / SCANNED_BYTES);
+        return row.get(slot);
     }
 
-    void beforeDecoding(RawDocument document, FieldPath path) {
-        if (document.size() > SMALL_DOCUMENT_BYTES) {
-            // Finding a field can scan the whole document, even if its value is small or missing.
-            context.interruption().check();
-            long bytes = Decoding.announce(decodedBytes(document, path, 0));
-            holdTotal(held + bytes);
+    /** Accounts for a visit to an array element, and for the value that it adds to a result, which may be missing. */
+    void addElement(BsonValue added) {
+        addWork(1);
+        if (added instanceof BsonString text) {
+            holdTotal(held + Views.OVERHEAD_BYTES + text.getValue().length());
+        } else if (!Values.isMissing(added)) {
+            holdTotal(held + (added instanceof BsonNumber ? 2 * ValueSize.VALUE_BYTES : Views.OVERHEAD_BYTES));
         }
-    }
-
-    private static long decodedBytes(RawDocument document, FieldPath path, int part) {
-        RawCursor found = document.find(path.part(part));
-        if (found == null) {
-            return 0;
-        }
-        if (part == path.length() - 1) {
-            return CompactValues.heapBytes(found);
-        }
-        if (!found.isArray()) {
-            return found.isDocument() ? decodedBytes(found.document(), path, part + 1) : 0;
-        }
-        long total = 0;
-        for (RawCursor element = found.document().cursor(); element.next(); ) {
-            total += element.isDocument() ? decodedBytes(element.document(), path, part + 1) : 0;
-        }
-        return total;
     }
 
     /** Reserves the working memory of a function that is proportional to its arguments. */
     void beforeCalling(String function, BsonValue[] arguments) {
         long elements = 0;
         long characters = 0;
+        long encoded = 0;
         for (BsonValue argument : arguments) {
-            if (argument instanceof BsonArray array) {
-                elements += array.size();
+            if (argument instanceof EncodedValue view) {
+                encoded += view.raw().size();
+            } else if (argument instanceof BsonArray array) {
+                elements += argument instanceof ConstantArray ? 0 : array.size();
             } else if (argument instanceof BsonDocument document) {
                 elements += document.size();
             } else if (argument instanceof BsonString text) {
                 characters += text.getValue().length();
             }
         }
-        if (elements + characters < SMALL_OPERANDS) {
+        if (elements + characters + encoded / ValueSize.VALUE_BYTES < SMALL_OPERANDS) {
             return;
         }
-        addWork(elements + characters / ValueSize.VALUE_BYTES);
+        addWork(elements + (characters + encoded) / ValueSize.VALUE_BYTES);
         long perElement = switch (function) {
             case "$objectToArray" -> PAIR_HEAP_BYTES;
             case "$setUnion", "$setIntersection", "$setDifference", "$setEquals", "$setIsSubset" -> ENTRY_HEAP_BYTES;
-            case "$size", "$isArray", "$in", "$arrayElemAt", "$first", "$last" -> 0;
+            case "$size",
+                    "$isArray",
+                    "$in",
+                    "$arrayElemAt",
+                    "$first",
+                    "$last",
+                    "$indexOfArray",
+                    "$getField",
+                    "$type",
+                    "$bsonSize",
+                    "$sum",
+                    "$avg",
+                    "$min",
+                    "$max",
+                    "$eq",
+                    "$ne" -> 0;
             default -> Long.BYTES;
         };
-        holdTotal(held + elements * perElement + 2 * characters);
+        long bytes = elements * perElement + 2 * characters;
+        for (int i = 0; i < arguments.length && perElement > 0; i++) {
+            if (arguments[i] instanceof EncodedValue view) {
+                bytes += view.partsHeapBytes() + perElement * view.size();
+            }
+        }
+        holdTotal(held + bytes);
     }
 
     @Override

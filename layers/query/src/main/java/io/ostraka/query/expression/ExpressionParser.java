@@ -123,7 +123,9 @@ public final class ExpressionParser {
         }
         if (constant != null) {
             return new Expression.Literal(
-                    dot < 0 ? constant : Evaluator.field(constant, path(text.substring(dot + 1), true), 0));
+                    dot < 0
+                            ? constant
+                            : ExpressionCompiler.field(constant, path(text.substring(dot + 1), true), 0, null));
         }
         if (!bound && !SYSTEM_VARIABLES.contains(name)) {
             throw UNDEFINED_VARIABLE.because("Use of undefined variable: %s", name);

@@ -17,6 +17,7 @@ import static io.ostraka.core.error.ErrorCode.PAIR_OF_ANOTHER_TYPE;
 import static io.ostraka.core.error.ErrorCode.SET_FIELD_INPUT_NOT_OBJECT;
 import static io.ostraka.core.error.ErrorCode.location;
 
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.HashedValue;
 import io.ostraka.query.value.Values;
@@ -202,6 +203,7 @@ final class ObjectFunctions {
             throw BSON_SIZE_NEEDS_OBJECT.because(
                     "$bsonSize requires a document input, found: %s", Values.typeName(value));
         }
-        return new BsonInt32(RawDocument.of(value.asDocument()).size());
+        return new BsonInt32(
+                (value instanceof EncodedValue view ? view.raw() : RawDocument.of(value.asDocument())).size());
     }
 }

@@ -19,6 +19,7 @@ import java.util.ArrayList;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Set;
 import java.util.TreeMap;
 import org.bson.BsonArray;
 import org.bson.BsonNull;
@@ -59,14 +60,21 @@ final class SetFunctions {
         return set;
     }
 
+    /** Returns the keys of an operand whose values are not needed. A constant's are prepared once. */
+    private static Set<KeyString> keys(String name, ErrorCode code, BsonValue array, RunContext context) {
+        return array instanceof ConstantArray constant && constant.positions().isPresent()
+                ? constant.positions().get().keySet()
+                : set(name, code, array, context).keySet();
+    }
+
     private static BsonValue array(Map<KeyString, BsonValue> set) {
         return new BsonArray(new ArrayList<>(set.values()));
     }
 
     private static BsonValue subset(BsonValue[] both, RunContext context) {
-        Map<KeyString, BsonValue> part = set("$setIsSubset", SUBSET_FIRST_NOT_ARRAY, both[0], context);
-        Map<KeyString, BsonValue> whole = set("$setIsSubset", SUBSET_SECOND_NOT_ARRAY, both[1], context);
-        return Values.of(whole.keySet().containsAll(part.keySet()));
+        Set<KeyString> part = keys("$setIsSubset", SUBSET_FIRST_NOT_ARRAY, both[0], context);
+        return Values.of(
+                keys("$setIsSubset", SUBSET_SECOND_NOT_ARRAY, both[1], context).containsAll(part));
     }
 
     private static BsonValue difference(BsonValue[] both, RunContext context) {
@@ -74,9 +82,7 @@ final class SetFunctions {
             return BsonNull.VALUE;
         }
         Map<KeyString, BsonValue> rest = set("$setDifference", DIFFERENCE_FIRST_NOT_ARRAY, both[0], context);
-        rest.keySet()
-                .removeAll(set("$setDifference", DIFFERENCE_SECOND_NOT_ARRAY, both[1], context)
-                        .keySet());
+        rest.keySet().removeAll(keys("$setDifference", DIFFERENCE_SECOND_NOT_ARRAY, both[1], context));
         return array(rest);
     }
 
@@ -84,11 +90,9 @@ final class SetFunctions {
         if (arguments.length < 2) {
             throw SET_EQUALS_NEEDS_TWO.because("$setEquals needs at least two arguments had: %d", arguments.length);
         }
-        Map<KeyString, BsonValue> first = set("$setEquals", SET_EQUALS_NEEDS_ARRAYS, arguments[0], context);
+        Set<KeyString> first = keys("$setEquals", SET_EQUALS_NEEDS_ARRAYS, arguments[0], context);
         for (BsonValue argument : arguments) {
-            if (!set("$setEquals", SET_EQUALS_NEEDS_ARRAYS, argument, context)
-                    .keySet()
-                    .equals(first.keySet())) {
+            if (!keys("$setEquals", SET_EQUALS_NEEDS_ARRAYS, argument, context).equals(first)) {
                 return Values.of(false);
             }
         }
@@ -101,14 +105,13 @@ final class SetFunctions {
             if (Values.isNullish(argument)) {
                 return BsonNull.VALUE;
             }
-            Map<KeyString, BsonValue> next = set("$setIntersection", INTERSECTION_NEEDS_ARRAYS, argument, context);
             if (common == null) {
-                common = new TreeMap<>(next);
+                common = set("$setIntersection", INTERSECTION_NEEDS_ARRAYS, argument, context);
             } else {
-                common.keySet().retainAll(next.keySet());
+                common.keySet().retainAll(keys("$setIntersection", INTERSECTION_NEEDS_ARRAYS, argument, context));
             }
         }
-        return common == null ? new BsonArray() : array(common);
+        return common == null ? new BsonArray() : array(new TreeMap<>(common));
     }
 
     private static BsonValue union(BsonValue[] arguments, RunContext context) {

@@ -2,6 +2,8 @@ package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.query.date.DateUnit;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.Slots;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
@@ -22,21 +24,21 @@ public final class TimeBins {
             List.of(new BsonString("second"), new BsonString("minute"), new BsonString("hour"));
 
     private final Expression.Call call;
-    private final String field;
+    private final int slot;
     private BsonValue bin = BsonNull.VALUE;
     private long start;
     private long end;
 
-    private TimeBins(Expression.Call call, String field) {
+    private TimeBins(Expression.Call call, int slot) {
         this.call = call;
-        this.field = field;
+        this.slot = slot;
     }
 
     /** Returns empty unless the expression truncates a top-level field to bins of a constant length. */
-    public static Optional<TimeBins> of(Expression expression) {
+    public static Optional<TimeBins> of(Expression expression, Slots slots) {
         return truncatedField(expression)
                 .filter(_ -> FIXED_UNITS.contains(constant((Expression.Call) expression, 1)))
-                .map(field -> new TimeBins((Expression.Call) expression, field));
+                .map(field -> new TimeBins((Expression.Call) expression, slots.of(field)));
     }
 
     /** If the expression truncates the field, returns an interval whose multiples include all bin boundaries since 1973. */
@@ -74,12 +76,13 @@ public final class TimeBins {
         return ((Expression.Literal) call.arguments().get(argument)).value();
     }
 
-    public BsonValue evaluate(Scope scope) {
-        RawCursor date = scope.root().find(field);
+    /** Returns the row's bin. {@code truncation} evaluates the expression. */
+    public BsonValue evaluate(PipelineRow row, Evaluator truncation) {
+        RawCursor date = row.find(slot);
         if (date != null && date.type() == BsonType.DATE_TIME && date.int64() >= start && date.int64() < end) {
             return bin;
         }
-        BsonValue result = Evaluator.evaluate(call, scope);
+        BsonValue result = truncation.view(row);
         if (result instanceof BsonDateTime first) {
             bin = first;
             start = first.getValue();

@@ -47,8 +47,7 @@ public record Variables(Map<String, BsonValue> values) {
         ValueSize size = new ValueSize("let");
         let.forEach((name, value) -> {
             checkName(name);
-            Scope scope = new Scope(RawDocument.EMPTY, context);
-            values.put(name, Evaluator.evaluate(ExpressionParser.parse(value), scope));
+            values.put(name, Evaluator.evaluate(ExpressionParser.parse(value), RawDocument.EMPTY, context));
             MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
         });
         return new Variables(values);
@@ -60,11 +59,12 @@ public record Variables(Map<String, BsonValue> values) {
     }
 
     /** Evaluates a stage's {@code let} for one document, and charges the values together. */
-    public static Map<String, BsonValue> evaluate(Map<String, Expression> let, Scope scope) {
+    public static Map<String, BsonValue> evaluate(
+            Map<String, Expression> let, RawDocument document, RunContext context) {
         Map<String, BsonValue> values = new LinkedHashMap<>();
         ValueSize size = new ValueSize("let");
         let.forEach((name, expression) -> {
-            values.put(name, Evaluator.evaluate(expression, scope));
+            values.put(name, Evaluator.evaluate(expression, document, context));
             MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
         });
         return values;
@@ -115,7 +115,7 @@ public record Variables(Map<String, BsonValue> values) {
             String[] parts = text.getValue().substring(2).split("\\.", 2);
             BsonValue value = values.get(boundName(parts[0]));
             if (value != null) {
-                size.add(parts.length == 1 ? value : Evaluator.field(value, FieldPath.of(parts[1]), 0));
+                size.add(parts.length == 1 ? value : ExpressionCompiler.field(value, FieldPath.of(parts[1]), 0, null));
                 MemoryAccount.current().holdExpansion(cost.applyAsLong(size));
             }
         }

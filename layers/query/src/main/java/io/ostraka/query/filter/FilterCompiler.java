@@ -5,13 +5,15 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.filter.PathWalk.CursorTest;
 import io.ostraka.query.geo.Geometry;
 import io.ostraka.query.geo.StoredGeometry;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.schema.SchemaTest;
 import io.ostraka.query.value.StoredValues;
+import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -25,24 +27,32 @@ public final class FilterCompiler {
     private FilterCompiler() {}
 
     public static DocumentTest compile(Filter filter, RunContext context) {
+        Slots slots = new Slots();
+        Predicate<PipelineRow> test = compile(filter, slots, context);
+        return document -> test.test(new PipelineRow(slots, document));
+    }
+
+    /** Compiles a filter for rows with these slots. */
+    public static Predicate<PipelineRow> compile(Filter filter, Slots slots, RunContext context) {
         return switch (filter) {
-            case Filter.And(var all) -> and(compileAll(cheapestFirst(all), context));
-            case Filter.Or(var any) -> or(compileAll(any, context));
-            case Filter.Nor(var none) -> {
-                DocumentTest any = or(compileAll(none, context));
-                yield document -> !any.test(document);
+            case Filter.And(var all) -> until(false, compileAll(cheapestFirst(all), slots, context), context);
+            case Filter.Or(var any) -> until(true, compileAll(any, slots, context), context);
+            case Filter.Nor(var none) ->
+                until(true, compileAll(none, slots, context), context).negate();
+            case Filter.Field(var path, var test) -> field(path, test, slots, context);
+            case Filter.Expr expr -> {
+                Evaluator condition = new Evaluator(expr.expression(), slots, context);
+                yield row -> Values.isTrue(condition.view(row));
             }
-            case Filter.Field(var path, var test) -> field(path, test, context);
-            case Filter.Expr expr -> document -> Evaluator.isTrue(expr.expression(), new Scope(document, context));
             case Filter.Schema(var schema, var unused) -> {
                 SchemaTest test = new SchemaTest(context.interruption()::check);
-                yield document -> test.meets(schema, document);
+                yield row -> test.meets(schema, row.encode());
             }
             case Filter.Text text ->
                 // Until it is known which index answers it nothing is compiled for good: rules say what words are.
-                document -> text.query()
+                row -> text.query()
                         .match(TextFilters.rules(text))
-                        .score(document)
+                        .score(row.encode())
                         .isPresent();
             case Filter.Always(var matches) -> _ -> matches;
         };
@@ -68,69 +78,52 @@ public final class FilterCompiler {
                         || test instanceof ValueTest.GeoIntersects);
     }
 
-    private static DocumentTest[] compileAll(List<Filter> filters, RunContext context) {
-        DocumentTest[] tests = new DocumentTest[filters.size()];
-        for (int i = 0; i < tests.length; i++) {
-            tests[i] = compile(filters.get(i), context);
-        }
-        return interruptible(tests, context);
-    }
-
-    /** Each of many conditions can scan a large array, so one check per document is not enough. */
-    private static DocumentTest[] interruptible(DocumentTest[] tests, RunContext context) {
-        for (int i = CONDITIONS_PER_CHECK; i < tests.length; i += CONDITIONS_PER_CHECK) {
-            DocumentTest test = tests[i];
-            tests[i] = document -> {
-                context.interruption().check();
-                return test.test(document);
-            };
+    private static List<Predicate<PipelineRow>> compileAll(List<Filter> filters, Slots slots, RunContext context) {
+        List<Predicate<PipelineRow>> tests = new ArrayList<>(filters.size());
+        for (Filter filter : filters) {
+            tests.add(compile(filter, slots, context));
         }
         return tests;
     }
 
-    static DocumentTest and(DocumentTest[] all) {
-        if (all.length == 1) {
-            return all[0];
+    /** Runs tests until one gives {@code last}: false for a conjunction, true for a disjunction. */
+    private static Predicate<PipelineRow> until(boolean last, List<Predicate<PipelineRow>> tests, RunContext context) {
+        if (tests.size() == 1) {
+            return tests.getFirst();
         }
-        return document -> {
-            for (DocumentTest test : all) {
-                if (!test.test(document)) {
-                    return false;
+        return row -> {
+            for (int i = 0; i < tests.size(); i++) {
+                // Each of many conditions can scan a large array, so one check per document is not enough.
+                if (i > 0 && i % CONDITIONS_PER_CHECK == 0) {
+                    context.interruption().check();
+                }
+                if (tests.get(i).test(row) == last) {
+                    return last;
                 }
             }
-            return true;
+            return !last;
         };
     }
 
-    static DocumentTest or(DocumentTest[] any) {
-        return document -> {
-            for (DocumentTest test : any) {
-                if (test.test(document)) {
-                    return true;
-                }
-            }
-            return false;
-        };
-    }
-
-    private static DocumentTest field(FieldPath path, ValueTest test, RunContext context) {
+    private static Predicate<PipelineRow> field(FieldPath path, ValueTest test, Slots slots, RunContext context) {
         return switch (test) {
-            case ValueTest.Not(var all) -> {
-                DocumentTest inner = fieldAll(path, all, context);
-                yield document -> !inner.test(document);
-            }
+            case ValueTest.Not(var all) -> fieldAll(path, all, slots, context).negate();
             case ValueTest.AllOf(var all) when all.isEmpty() -> _ -> false;
-            case ValueTest.AllOf(var all) -> fieldAll(path, all, context);
+            case ValueTest.AllOf(var all) -> fieldAll(path, all, slots, context);
             default -> {
                 CursorTest compiled = value(test, context);
-                yield document -> PathWalk.any(document, path, compiled);
+                int slot = slots.of(path.first());
+                yield row -> PathWalk.at(row.find(slot), path, 0, compiled);
             }
         };
     }
 
-    private static DocumentTest fieldAll(FieldPath path, List<ValueTest> all, RunContext context) {
-        return and(interruptible(
-                all.stream().map(part -> field(path, part, context)).toArray(DocumentTest[]::new), context));
+    private static Predicate<PipelineRow> fieldAll(
+            FieldPath path, List<ValueTest> all, Slots slots, RunContext context) {
+        return until(
+                false,
+                all.stream().map(part -> field(path, part, slots, context)).toList(),
+                context);
     }
 
     /** A test of one value, without looking into it as an array unless the test itself does. */

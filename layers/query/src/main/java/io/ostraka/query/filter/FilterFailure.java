@@ -5,7 +5,6 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.schema.DetailBudget;
 import io.ostraka.query.schema.SchemaFailure;
@@ -75,7 +74,7 @@ public final class FilterFailure {
     }
 
     private BsonValue result(Filter.Expr expr) {
-        BsonValue value = Evaluator.evaluate(expr.expression(), new Scope(document, context));
+        BsonValue value = Evaluator.evaluate(expr.expression(), document, context);
         return Values.isMissing(value) ? org.bson.BsonNull.VALUE : value;
     }
 

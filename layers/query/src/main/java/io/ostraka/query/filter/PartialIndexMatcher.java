@@ -26,8 +26,14 @@ public final class PartialIndexMatcher {
 
     public static DocumentTest compile(Filter filter, RunContext context) {
         return switch (filter) {
-            case Filter.And(var all) -> FilterCompiler.and(compileAll(all, context));
-            case Filter.Or(var any) -> FilterCompiler.or(compileAll(any, context));
+            case Filter.And(var all) -> {
+                DocumentTest[] tests = compileAll(all, context);
+                yield document -> Stream.of(tests).allMatch(each -> each.test(document));
+            }
+            case Filter.Or(var any) -> {
+                DocumentTest[] tests = compileAll(any, context);
+                yield document -> Stream.of(tests).anyMatch(each -> each.test(document));
+            }
             case Filter.Field(var path, var test) -> {
                 PathWalk.CursorTest compiled = value(test, context);
                 yield document -> PathWalk.any(document, path, compiled);

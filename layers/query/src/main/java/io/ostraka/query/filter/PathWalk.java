@@ -63,11 +63,14 @@ final class PathWalk {
     }
 
     static boolean any(RawDocument document, FieldPath path, int part, CursorTest test) {
-        RawCursor found = document.find(path.part(part));
-        return found == null ? test.test(null) : at(found, path, part, test);
+        return at(document.find(path.part(part)), path, part, test);
     }
 
-    private static boolean at(RawCursor found, FieldPath path, int part, CursorTest test) {
+    /** Whether any value passes, given the field that a part of the path names, or null if that is absent. */
+    static boolean at(RawCursor found, FieldPath path, int part, CursorTest test) {
+        if (found == null) {
+            return test.test(null);
+        }
         if (part == path.length() - 1) {
             return atEnd(found, test);
         }

@@ -11,10 +11,11 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.sort.BoundedSort;
 import io.ostraka.query.sort.SpillForm;
 import io.ostraka.query.stage.BlockingStage;
@@ -39,17 +40,21 @@ public final class BucketAutoExecutor implements BlockingStage {
     private final Stage.BucketAuto stage;
     private final RunContext context;
     private final BoundedSort<Item> sort;
+    private final Slots slots = new Slots();
+    private final AccumulatedFields fields;
 
     public BucketAutoExecutor(Stage.BucketAuto stage, RunContext context) {
         this.stage = stage;
         this.context = context;
+        this.fields = new AccumulatedFields(stage.output(), slots, context);
         this.sort = new BoundedSort<>(0, ItemForm.INSTANCE, context);
     }
 
     public Iterator<RawDocument> run(DocumentStream input) {
         long[] count = new long[1];
+        Evaluator groupBy = new Evaluator(stage.by(), context);
         BlockingStage.forEach(input, context, document -> {
-            BsonValue value = Evaluator.evaluate(stage.by(), new Scope(document, context));
+            BsonValue value = groupBy.evaluate(document);
             BsonValue by = Values.isMissing(value) ? BsonNull.VALUE : value;
             if (stage.granularity().isPresent()) {
                 checkRoundable(by);
@@ -167,10 +172,10 @@ public final class BucketAutoExecutor implements BlockingStage {
 
         private void accumulate(Item item) {
             context.interruption().check();
-            Scope scope = new Scope(item.document, context);
+            PipelineRow row = new PipelineRow(slots, item.document);
             long bytes = 0;
             for (int i = 0; i < accumulators.size(); i++) {
-                AccumulatedFields.add(stage.output().get(i), accumulators.get(i), item.document, scope);
+                fields.add(i, accumulators.get(i), row);
                 bytes += accumulators.get(i).peakBytes();
                 if (bytes > heldBytes) {
                     memory.holdIfLarge(bytes);

@@ -6,27 +6,24 @@ import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.TimeBins;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.BlockingStage;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
-import java.util.Arrays;
 import java.util.Iterator;
-import java.util.LinkedHashMap;
-import java.util.Map;
 import java.util.function.Consumer;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -53,7 +50,10 @@ public final class GroupExecutor implements BlockingStage {
     private final Stage.Group group;
     private final RunContext context;
     private final int depth;
-    private final Map<KeyString, GroupState> groups = new LinkedHashMap<>();
+    private final GroupTable table;
+    private final Slots slots;
+    private final Evaluator key;
+    private final AccumulatedFields fields;
     private final GroupRuns runs;
     private final @Nullable TimeBins bins;
     private final OperatorMemory memory;
@@ -66,29 +66,32 @@ public final class GroupExecutor implements BlockingStage {
     private long largestGroup;
     private long bytes;
 
-    /** Recent groups by the hash of a scalar ID, which saves encoding the key. */
-    private final @Nullable GroupState[] recent = new GroupState[256];
-
-    public GroupExecutor(Stage.Group group, RunContext context) {
-        this(group, context, 0);
+    /** Prepares the stage for rows with these slots. */
+    public GroupExecutor(Stage.Group group, Slots slots, RunContext context) {
+        this(group, slots, context, 0);
     }
 
     /** {@code depth} is the number of times that the input has been partitioned. */
-    GroupExecutor(Stage.Group group, RunContext context, int depth) {
+    GroupExecutor(Stage.Group group, Slots slots, RunContext context, int depth) {
         this.group = group;
         this.context = context;
         this.depth = depth;
         this.runs = new GroupRuns(group.fields(), context);
-        this.bins = TimeBins.of(group.id()).orElse(null);
+        this.slots = slots;
+        this.key = new Evaluator(group.id(), slots, context);
+        this.fields = new AccumulatedFields(group.fields(), slots, context);
+        this.table = new GroupTable(context);
+        this.bins = TimeBins.of(group.id(), slots).orElse(null);
         this.memory = new OperatorMemory("$group", context);
     }
 
-    public Iterator<RawDocument> run(DocumentStream input) {
+    public Iterator<RawDocument> run(RowStream input) {
         if (ignoresContent()) {
             count(input);
+        } else if (group.part() == Stage.Group.Part.COMBINE) {
+            BlockingStage.forEach(input, context, this::combine);
         } else {
-            BlockingStage.forEach(
-                    input, context, group.part() == Stage.Group.Part.COMBINE ? this::combine : this::accumulate);
+            input.forEachRow(context, this::accumulate);
         }
         return results();
     }
@@ -99,10 +102,10 @@ public final class GroupExecutor implements BlockingStage {
             return partitions.results();
         }
         if (!runs.isEmpty()) {
-            runs.add(groups, this::release);
+            runs.add(table.groups(), this::release);
             return runs.merged(memory, this::encode);
         }
-        Iterator<GroupState> states = groups.values().iterator();
+        Iterator<GroupState> states = table.groups().iterator();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -132,27 +135,30 @@ public final class GroupExecutor implements BlockingStage {
     private void count(DocumentStream input) {
         // The sum stays an int while it fits.
         for (long left = input.count(context.interruption()::check); left > 0; left -= Integer.MAX_VALUE) {
-            for (Accumulator sum : stateOf(id(new Scope(RawDocument.EMPTY, context))).accumulators) {
+            for (Accumulator sum : stateOf(id(new PipelineRow(slots, RawDocument.EMPTY))).accumulators) {
                 sum.add(new BsonInt32((int) Math.min(left, Integer.MAX_VALUE)));
             }
         }
     }
 
     public void accumulate(RawDocument document) {
-        Scope scope = new Scope(document, context);
-        BsonValue id = id(scope);
+        accumulate(new PipelineRow(slots, document));
+    }
+
+    private void accumulate(PipelineRow row) {
+        BsonValue id = id(row);
         if (partitions != null) {
-            partitions.addValues(id, scope);
+            partitions.addValues(id, fields, row);
             return;
         }
         GroupState state = stateOf(id);
-        state.add(document, scope);
+        state.add(row, fields, context);
         account(state);
     }
 
     /** Lets the caller add values to the accumulators of a document's group. */
     public void accumulate(RawDocument keyFields, Consumer<Accumulator[]> values) {
-        BsonValue id = id(new Scope(keyFields, context));
+        BsonValue id = id(new PipelineRow(slots, keyFields));
         GroupState state = partitions == null ? stateOf(id) : new GroupState(id, group.fields(), context);
         values.accept(state.accumulators);
         if (partitions == null) {
@@ -192,9 +198,9 @@ public final class GroupExecutor implements BlockingStage {
         }
     }
 
-    private BsonValue id(Scope scope) {
+    private BsonValue id(PipelineRow row) {
         try {
-            BsonValue id = bins == null ? Evaluator.evaluate(group.id(), scope) : bins.evaluate(scope);
+            BsonValue id = bins == null ? key.view(row) : bins.evaluate(row, key);
             return Values.isMissing(id) ? BsonNull.VALUE : id;
         } catch (CommandException e) {
             // A value outside the boundaries of $bucket has a code of its own.
@@ -203,27 +209,12 @@ public final class GroupExecutor implements BlockingStage {
     }
 
     private GroupState stateOf(BsonValue id) {
-        // BsonDocument.equals ignores field order, but group keys do not.
-        if (id instanceof BsonDocument || id instanceof BsonArray) {
-            return findOrAdd(id);
-        }
-        int slot = (id.hashCode() * 0x9E3779B9) >>> 24;
-        GroupState state = recent[slot];
-        if (state == null || !state.id.equals(id)) {
-            state = findOrAdd(id);
-            recent[slot] = state;
-        }
-        return state;
-    }
-
-    private GroupState findOrAdd(BsonValue id) {
-        KeyString key = context.collation().key(id);
-        GroupState state = groups.get(key);
+        GroupState state = table.find(id);
         if (state == null) {
-            state = new GroupState(id, group.fields(), context);
-            groups.put(key, state);
-            bytes += 2L * key.bytes().length + GROUP_OVERHEAD_BYTES;
-            heapBytes += new ValueSize("$group").add(id).heapBytes() + key.bytes().length + GROUP_OVERHEAD_BYTES;
+            state = new GroupState(Views.detach(id), group.fields(), context);
+            table.add(state);
+            bytes += 2L * state.key.length + GROUP_OVERHEAD_BYTES;
+            heapBytes += new ValueSize("$group").add(id).heapBytes() + state.key.length + GROUP_OVERHEAD_BYTES;
         }
         return state;
     }
@@ -255,23 +246,22 @@ public final class GroupExecutor implements BlockingStage {
         if (smallStates
                 && runs.isEmpty()
                 && depth < MAX_PARTITION_DEPTH
-                && groups.size() >= MIN_PARTITIONED_GROUPS
-                && inputs < (long) GOOD_REDUCTION * groups.size()) {
+                && table.groups().size() >= MIN_PARTITIONED_GROUPS
+                && inputs < (long) GOOD_REDUCTION * table.groups().size()) {
             GroupPartitions divided = new GroupPartitions(group, context, depth);
             partitions = divided;
-            for (GroupState state : groups.values()) {
+            for (GroupState state : table.groups()) {
                 context.interruption().check();
                 divided.addPartial(state.id, state.partial());
             }
             release();
         } else {
-            runs.add(groups, this::release);
+            runs.add(table.groups(), this::release);
         }
     }
 
     private void release() {
-        groups.clear();
-        Arrays.fill(recent, null);
+        table.clear();
         bytes = 0;
         heapBytes = 0;
         largestGroup = 0;

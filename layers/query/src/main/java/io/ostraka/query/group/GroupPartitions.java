@@ -5,10 +5,10 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.accumulator.Accumulator;
-import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayDeque;
@@ -57,13 +57,13 @@ final class GroupPartitions implements AutoCloseable {
     }
 
     /** Adds the values that a document gives to its group's accumulators. */
-    void addValues(BsonValue id, Scope scope) {
+    void addValues(BsonValue id, AccumulatedFields fields, PipelineRow input) {
         RawBuilder row = new RawBuilder(64).put(KEY, id);
         try (OperatorMemory memory = new OperatorMemory("$group", context)) {
-            for (Stage.Accumulated field : group.fields()) {
-                BsonValue value = Evaluator.evaluate(field.input(), scope);
+            for (int i = 0; i < group.fields().size(); i++) {
+                BsonValue value = fields.input(i, input);
                 if (!Values.isMissing(value)) {
-                    row.put(field.name(), value);
+                    row.put(group.fields().get(i).name(), value);
                     memory.holdIfLarge((long) OperatorMemory.ENCODING_COPIES * row.size());
                 }
             }
@@ -116,7 +116,7 @@ final class GroupPartitions implements AutoCloseable {
         if (current != null) {
             current.close();
         }
-        GroupExecutor executor = new GroupExecutor(group, context, depth + 1);
+        GroupExecutor executor = new GroupExecutor(group, new Slots(), context, depth + 1);
         current = executor;
         try (SpillSpace.Run rows = unread.remove()) {
             for (byte[] bytes = rows.next(); bytes != null; bytes = rows.next()) {

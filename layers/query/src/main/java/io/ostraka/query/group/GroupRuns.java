@@ -4,13 +4,13 @@ import static java.util.Objects.requireNonNull;
 
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.KeyedRuns;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
+import java.nio.ByteBuffer;
 import java.util.Arrays;
 import java.util.HashMap;
 import java.util.Iterator;
@@ -28,7 +28,7 @@ final class GroupRuns implements AutoCloseable {
     private final KeyedRuns runs;
 
     /** The spilled bytes of large {@code $push} fields, so that one over the limit fails before it fills the disk. */
-    private final Map<Map.Entry<KeyString, Integer>, ValueSize> spilledPushes = new HashMap<>();
+    private final Map<Map.Entry<ByteBuffer, Integer>, ValueSize> spilledPushes = new HashMap<>();
 
     GroupRuns(List<Stage.Accumulated> fields, RunContext context) {
         this.fields = fields;
@@ -41,10 +41,10 @@ final class GroupRuns implements AutoCloseable {
     }
 
     /** Writes a run, then calls {@code release} to free the groups before runs are merged. */
-    void add(Map<KeyString, GroupState> groups, Runnable release) {
+    void add(List<GroupState> groups, Runnable release) {
         groups.forEach(this::countSpilledPushes);
-        Iterator<Map.Entry<KeyString, GroupState>> sorted =
-                groups.entrySet().stream().sorted(Map.Entry.comparingByKey()).iterator();
+        groups.sort((one, other) -> Arrays.compareUnsigned(one.key, other.key));
+        Iterator<GroupState> sorted = groups.iterator();
         runs.add(new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -53,21 +53,20 @@ final class GroupRuns implements AutoCloseable {
 
             @Override
             public KeyedRuns.Row next() {
-                Map.Entry<KeyString, GroupState> entry = sorted.next();
-                return new KeyedRuns.Row(
-                        entry.getKey().bytes(), entry.getValue().partial().toByteArray());
+                GroupState group = sorted.next();
+                return new KeyedRuns.Row(group.key, group.partial().toByteArray());
             }
         });
         release.run();
         runs.compact();
     }
 
-    private void countSpilledPushes(KeyString key, GroupState state) {
+    private void countSpilledPushes(GroupState state) {
         for (int i = 0; i < state.accumulators.length; i++) {
             Accumulator push = state.accumulators[i];
             if (GroupState.isPush(fields.get(i)) && push.bytes() > OperatorMemory.STEP_BYTES) {
                 spilledPushes
-                        .computeIfAbsent(Map.entry(key, i), _ -> new ValueSize("$push"))
+                        .computeIfAbsent(Map.entry(ByteBuffer.wrap(state.key), i), _ -> new ValueSize("$push"))
                         .grow(push.bytes(), 0);
             }
         }

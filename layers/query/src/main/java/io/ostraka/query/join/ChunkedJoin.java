@@ -6,7 +6,10 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.FieldSetter;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -17,11 +20,11 @@ import org.jspecify.annotations.Nullable;
  * matches, and at least once.
  */
 @NullMarked
-public final class ChunkedJoin implements DocumentStream {
+public final class ChunkedJoin extends RowStream {
     /** The size at which a chunk is full. */
     private static final int PART_BYTES = 1 << 20;
 
-    private final FieldPath as;
+    private final FieldSetter as;
     private final Function<RawDocument, DocumentStream> join;
     private final DocumentStream held;
     private final DocumentStream input;
@@ -42,7 +45,8 @@ public final class ChunkedJoin implements DocumentStream {
             DocumentStream held,
             DocumentStream input,
             RunContext context) {
-        this.as = as;
+        super(new Slots(), held);
+        this.as = new FieldSetter(as, slots());
         this.join = join;
         this.held = held;
         this.input = input;
@@ -55,7 +59,7 @@ public final class ChunkedJoin implements DocumentStream {
     }
 
     @Override
-    public @Nullable RawDocument next() {
+    public @Nullable PipelineRow nextRow() {
         while (true) {
             context.interruption().check();
             goesOn = matches != null;
@@ -66,10 +70,12 @@ public final class ChunkedJoin implements DocumentStream {
                 }
                 matches = join.apply(document);
             }
-            RawBuilder part = new RawBuilder();
+            RawBuilder part = new RawBuilder().openArray("");
             int count = fill(part);
             if (count > 0 || !goesOn) {
-                return FieldSetter.set(requireNonNull(document), as, part.build());
+                PipelineRow row = new PipelineRow(slots(), requireNonNull(document));
+                as.set(row, part.buildValue());
+                return row;
             }
         }
     }

@@ -7,7 +7,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.memory.SpillSpace;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
@@ -161,7 +160,7 @@ public final class GraphLookupExecutor {
     }
 
     static List<BsonValue> startValues(Stage.GraphLookup stage, RawDocument document, RunContext context) {
-        BsonValue start = Evaluator.evaluate(stage.startWith(), new Scope(document, context));
+        BsonValue start = Evaluator.evaluate(stage.startWith(), document, context);
         return start.isArray() ? start.asArray() : Values.isMissing(start) ? List.of() : List.of(start);
     }
 

@@ -5,7 +5,6 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
@@ -109,7 +108,7 @@ record JoinKey(
     /** A value that fails or is large is not batched, so that its error comes only if the document is needed. */
     private static BsonValue evaluate(Expression expression, RawDocument document, RunContext context) {
         try {
-            BsonValue value = Evaluator.evaluate(expression, new Scope(document, context));
+            BsonValue value = Evaluator.evaluate(expression, document, context);
             return JoinValues.isPlain(value) && new ValueSize("let").add(value).bytes() <= 2L * document.size()
                     ? value
                     : Values.MISSING;

@@ -3,13 +3,16 @@ package io.ostraka.query.join;
 import static io.ostraka.core.error.ErrorCode.LOOKUP_TOO_BIG;
 
 import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.FieldSetter;
@@ -30,7 +33,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs {@code $lookup}: adds an array of foreign matches to each document. */
 @NullMarked
-public final class LookupStream implements DocumentStream {
+public final class LookupStream extends RowStream {
     private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
@@ -38,7 +41,8 @@ public final class LookupStream implements DocumentStream {
     private final Optional<LookupBatcher> ahead;
     private final DocumentStream input;
     private final RunContext context;
-    private @Nullable RawDocument sameForAll;
+    private final FieldSetter as;
+    private @Nullable RawCursor sameForAll;
     private @Nullable SpillableList<RawDocument> heldForAll;
 
     /** Whether the subpipeline is random; null until it has run, because it includes the stages of a view. */
@@ -49,6 +53,8 @@ public final class LookupStream implements DocumentStream {
             BiFunction<List<RawDocument>, Variables, SubPipeline> parser,
             DocumentStream input,
             RunContext context) {
+        super(new Slots(), input);
+        this.as = new FieldSetter(stage.as(), slots());
         this.parser = parser;
         this.stage = stage;
         this.memory = new OperatorMemory("$lookup", context);
@@ -63,14 +69,15 @@ public final class LookupStream implements DocumentStream {
     }
 
     @Override
-    public @Nullable RawDocument next() {
+    public @Nullable PipelineRow nextRow() {
         RawDocument document = input.next();
         if (document == null) {
             return null;
         }
         context.interruption().check();
-        RawDocument result = FieldSetter.set(document, stage.as(), joined(document));
-        memory.hold(sameForAll == null ? 0 : sameForAll.size());
+        PipelineRow result = new PipelineRow(slots(), document);
+        as.set(result, joined(document));
+        memory.hold(sameForAll == null ? 0 : sameForAll.array().length);
         return result;
     }
 
@@ -78,7 +85,7 @@ public final class LookupStream implements DocumentStream {
         return stage.equality().isPresent() || !stage.let().isEmpty() || Objects.equals(random, true);
     }
 
-    private RawDocument joined(RawDocument document) {
+    private RawCursor joined(RawDocument document) {
         if (differsByDocument()) {
             return read(document);
         }
@@ -111,8 +118,7 @@ public final class LookupStream implements DocumentStream {
         if (found.isPresent() && rest.isEmpty() && stage.let().isEmpty()) {
             return DocumentStream.of(found.get());
         }
-        Scope scope = new Scope(document, context);
-        Map<String, BsonValue> let = Variables.evaluate(stage.let(), scope);
+        Map<String, BsonValue> let = Variables.evaluate(stage.let(), document, context);
         Variables variables = stage.outer().with(let);
         if (found.isPresent()) {
             return ChargedStream.ofPipeline(
@@ -147,8 +153,8 @@ public final class LookupStream implements DocumentStream {
         return 0;
     }
 
-    private RawDocument read(RawDocument document) {
-        RawBuilder found = new RawBuilder();
+    private RawCursor read(RawDocument document) {
+        RawBuilder found = new RawBuilder().openArray("");
         int at = 0;
         try (DocumentStream stream = open(document)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {
@@ -163,7 +169,7 @@ public final class LookupStream implements DocumentStream {
                 }
             }
         }
-        return found.build();
+        return found.buildValue();
     }
 
     private static BsonDocument match(Stage.Equality equality, RawDocument document) {

@@ -11,7 +11,6 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -136,8 +135,7 @@ public final class MergeStatements {
             statement
                     .openDocument("c")
                     .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));
-            Scope scope = new Scope(document, context);
-            Variables.evaluate(merge.let(), scope).forEach(statement::put);
+            Variables.evaluate(merge.let(), document, context).forEach(statement::put);
             if (merge.matched() != Stage.Merge.Matched.PIPELINE) {
                 statement.put(COMPUTED, true);
             }

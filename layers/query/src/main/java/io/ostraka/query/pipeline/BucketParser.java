@@ -45,6 +45,8 @@ import org.bson.BsonValue;
 final class BucketParser {
     private static final BsonDocument COUNT = new BsonDocument("count", new BsonDocument("$sum", new BsonInt32(1)));
 
+    private static final int MAX_SCANNED_BUCKETS = 8;
+
     private BucketParser() {}
 
     static List<Stage> bucket(BsonValue argument, Variables variables) {
@@ -78,11 +80,20 @@ final class BucketParser {
 
     private static BsonArray branches(BsonValue by, List<BsonValue> boundaries) {
         BsonArray branches = new BsonArray();
-        for (int i = 0; i + 1 < boundaries.size(); i++) {
-            BsonDocument least = compare("$gte", by, boundaries.get(i));
-            BsonDocument below = compare("$lt", by, boundaries.get(i + 1));
+        int last = boundaries.size() - 1;
+        // Many buckets are searched by halving.
+        int step = last > MAX_SCANNED_BUCKETS ? Math.ceilDiv(last, 2) : 1;
+        for (int from = 0; from < last; from += step) {
+            List<BsonValue> range = boundaries.subList(from, Math.min(from + step, last) + 1);
+            BsonDocument least = compare("$gte", by, range.getFirst());
+            BsonDocument below = compare("$lt", by, range.getLast());
+            BsonDocument bucket = literal(range.getFirst());
+            if (step > 1) {
+                bucket = new BsonDocument(
+                        "$switch", new BsonDocument("branches", branches(by, range)).append("default", bucket));
+            }
             branches.add(new BsonDocument("case", new BsonDocument("$and", new BsonArray(List.of(least, below))))
-                    .append("then", literal(boundaries.get(i))));
+                    .append("then", bucket));
         }
         return branches;
     }

@@ -5,7 +5,6 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.projection.Projector;
@@ -109,7 +108,7 @@ final class FieldPositions {
             case Expression.ArrayOf(var items) ->
                 new BsonArray(items.stream().map(this::layoutOf).toList());
             case Expression.Field _, Expression.Variable _ -> {
-                BsonValue value = Evaluator.evaluate(expression, new Scope(layout, context));
+                BsonValue value = Evaluator.evaluate(expression, layout, context);
                 // A path through an array would collect the nulls and shift the elements.
                 yield !Values.isMissing(value) && value.isDocument() ? value : BsonNull.VALUE;
             }

@@ -21,6 +21,7 @@ import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
@@ -260,7 +261,8 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
      */
     @Override
     public DocumentStream open(DocumentStream input, RunContext context) {
-        DocumentStream stream = input;
+        // The input may be a pipeline that already has rows, to which no slots can be added.
+        DocumentStream stream = input instanceof RowStream && !stages.isEmpty() ? RowStream.decoding(input) : input;
         for (Step step : Step.of(stages)) {
             stream = step.open(stream, context);
         }

@@ -6,31 +6,30 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
-import io.ostraka.query.run.RunContext;
-import io.ostraka.query.stage.Stage;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.Values;
 import org.bson.BsonValue;
 
 /** {@code $redact} on one document: it is kept, pruned, or the same is asked of each document in it. */
 final class Redacting {
-    private final Stage.Redact stage;
-    private final RunContext context;
-    private final RawDocument top;
+    private final Evaluator decider;
+    private final Slots slots;
+    private final PipelineRow top;
 
-    Redacting(Stage.Redact stage, RunContext context, RawDocument top) {
-        this.stage = stage;
-        this.context = context;
-        this.top = top;
+    Redacting(Evaluator decider, Slots slots, RawDocument top) {
+        this.decider = decider;
+        this.slots = slots;
+        this.top = new PipelineRow(slots, top);
     }
 
     /** What is left of the document, or null. */
     RawDocument result() {
-        return document(top);
+        return document(top.encode());
     }
 
     private RawDocument document(RawDocument document) {
-        BsonValue decision = Evaluator.evaluate(stage.decision(), new Scope(document, top, context));
+        BsonValue decision = decider.view(new PipelineRow(slots, document), top);
         return switch (decision.isString() ? decision.asString().getValue() : "") {
             case "keep" -> document;
             case "prune" -> null;

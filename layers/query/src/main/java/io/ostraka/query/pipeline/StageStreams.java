@@ -9,8 +9,6 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
-import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.group.BucketAutoExecutor;
@@ -19,15 +17,20 @@ import io.ostraka.query.join.GraphLookupExecutor;
 import io.ostraka.query.join.GraphPrefetcher;
 import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.join.UnionStream;
+import io.ostraka.query.projection.Projection;
 import io.ostraka.query.projection.Projector;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.Metadata;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchCounts;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.BoundedSort;
+import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.sort.SpillForm;
 import io.ostraka.query.stage.BlockingStage;
 import io.ostraka.query.stage.Stage;
@@ -38,7 +41,9 @@ import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
@@ -56,38 +61,18 @@ final class StageStreams {
 
     static DocumentStream open(Stage stage, DocumentStream input, RunContext context) {
         return switch (stage) {
-            case Stage.Match match -> {
-                DocumentTest test = FilterCompiler.compile(match.filter(), context);
-                yield filtering(input, test, context);
-            }
-            case Stage.Project project -> {
-                Projector projector = Projector.of(project.projection(), Filter.And.EVERYTHING, context);
-                yield mapping(input, projector::apply);
-            }
-            case Stage.ReplaceRoot root -> mapping(input, document -> newRoot(root, document, context));
-            case Stage.Unwind unwind -> new UnwindStream(unwind, input, () -> false, context);
+            case Stage.Match match -> filtering(RowStream.of(input), match.filter(), context);
+            case Stage.Project project -> projecting(RowStream.of(input), project.projection(), context);
+            case Stage.ReplaceRoot root -> replacingRoot(RowStream.of(input), root, context);
+            case Stage.Unwind unwind -> new UnwindStream(unwind, RowStream.of(input), () -> false, context);
             case Stage.Group group -> {
-                GroupExecutor run = new GroupExecutor(group, context);
-                yield later(input, () -> run.run(input), run);
+                RowStream rows = RowStream.of(input);
+                GroupExecutor run = new GroupExecutor(group, rows.slots(), context);
+                yield later(input, () -> run.run(rows), run);
             }
-            case Stage.Sort(var by, var limit) -> {
-                BoundedSort<RawDocument> sort = new BoundedSort<>(limit, DocumentForm.INSTANCE, context);
-                yield later(
-                        input,
-                        () -> {
-                            BlockingStage.forEach(
-                                    input,
-                                    context,
-                                    document -> sort.add(
-                                            by.keyOf(document, context.collation()),
-                                            document.compact(),
-                                            document.sizeWithMetadata()));
-                            return sort.inOrder();
-                        },
-                        sort);
-            }
-            case Stage.Limit(var count) -> limiting(input, count);
-            case Stage.Skip(var count) -> skipping(input, count);
+            case Stage.Sort(var by, var limit) -> sorting(RowStream.of(input), by, limit, context);
+            case Stage.Limit(var count) -> limiting(RowStream.of(input), count);
+            case Stage.Skip(var count) -> skipping(RowStream.of(input), count);
             case Stage.Sample sample -> sampling(input, sample, context);
             case Stage.Search(SearchQuery.Counting query, var _)
             when !query.partial() -> addingCounts(query, input, context);
@@ -152,27 +137,71 @@ final class StageStreams {
         }
     }
 
-    private static DocumentStream filtering(DocumentStream input, DocumentTest test, RunContext context) {
-        return new Over(input) {
+    private static RowStream filtering(RowStream input, Filter filter, RunContext context) {
+        Predicate<PipelineRow> test = FilterCompiler.compile(filter, input.slots(), context);
+        return new RowStream(input.slots(), input) {
             @Override
-            public RawDocument next() {
-                RawDocument document = input.next();
-                while (document != null && !test.test(document)) {
+            public PipelineRow nextRow() {
+                PipelineRow row = input.nextRow();
+                while (row != null && !test.test(row)) {
                     context.interruption().check();
-                    document = input.next();
+                    row = input.nextRow();
                 }
-                return document;
+                return row;
             }
         };
     }
 
+    private static RowStream projecting(RowStream input, Projection projection, RunContext context) {
+        Projector projector = Projector.of(projection, input.slots(), context);
+        return new RowStream(input.slots(), input) {
+            @Override
+            public PipelineRow nextRow() {
+                PipelineRow row = input.nextRow();
+                return row == null ? null : projector.apply(row);
+            }
+        };
+    }
+
+    private static DocumentStream replacingRoot(RowStream rows, Stage.ReplaceRoot root, RunContext context) {
+        Evaluator newRoot = new Evaluator(root.newRoot(), rows.slots(), context);
+        return new Over(rows) {
+            @Override
+            public RawDocument next() {
+                PipelineRow row = rows.nextRow();
+                return row == null ? null : newRoot(newRoot.view(row), row, context);
+            }
+        };
+    }
+
+    private static DocumentStream sorting(RowStream input, SortPattern by, long limit, RunContext context) {
+        BoundedSort<RawDocument> sort = new BoundedSort<>(limit, DocumentForm.INSTANCE, context);
+        int[] keyFields = by.slotsIn(input.slots());
+        Consumer<PipelineRow> add = row -> {
+            KeyString key = by.keyOf(row.encode(keyFields), context.collation());
+            if (sort.admits(key)) {
+                RawDocument document = row.encode().compact();
+                sort.add(key, document, document.sizeWithMetadata());
+            }
+        };
+        return later(
+                input,
+                () -> {
+                    input.forEachRow(context, add);
+                    return sort.inOrder();
+                },
+                sort);
+    }
+
     private static DocumentStream redacting(Stage.Redact redact, DocumentStream input, RunContext context) {
+        Slots slots = new Slots();
+        Evaluator decider = new Evaluator(redact.decision(), slots, context);
         return new Over(input) {
             @Override
             public RawDocument next() {
                 for (RawDocument document = input.next(); document != null; document = input.next()) {
                     context.interruption().check();
-                    RawDocument left = new Redacting(redact, context, document).result();
+                    RawDocument left = new Redacting(decider, slots, document).result();
                     if (left != null) {
                         return left.withMetadata(document.metadata());
                     }
@@ -192,30 +221,28 @@ final class StageStreams {
         };
     }
 
-    private static DocumentStream limiting(DocumentStream input, long count) {
-        return new Over(input) {
+    private static RowStream limiting(RowStream input, long count) {
+        return new RowStream(input.slots(), input) {
             private long left = count;
 
             @Override
-            public RawDocument next() {
-                return left-- > 0 ? input.next() : null;
+            public PipelineRow nextRow() {
+                return left-- > 0 ? input.nextRow() : null;
             }
         };
     }
 
-    private static DocumentStream skipping(DocumentStream input, long count) {
-        return new Over(input) {
+    private static RowStream skipping(RowStream input, long count) {
+        return new RowStream(input.slots(), input) {
             private long left = count;
 
             @Override
-            public RawDocument next() {
-                for (; left > 0; left--) {
-                    if (input.next() == null) {
-                        left = 0;
-                        return null;
-                    }
+            public PipelineRow nextRow() {
+                PipelineRow row = input.nextRow();
+                for (; left > 0 && row != null; left--) {
+                    row = input.nextRow();
                 }
-                return input.next();
+                return row;
             }
         };
     }
@@ -267,18 +294,17 @@ final class StageStreams {
         }
     }
 
-    private static RawDocument newRoot(Stage.ReplaceRoot root, RawDocument document, RunContext context) {
-        BsonValue value = Evaluator.evaluate(root.newRoot(), new Scope(document, context));
+    private static RawDocument newRoot(BsonValue value, PipelineRow row, RunContext context) {
         if (!value.isDocument()) {
             throw NEW_ROOT_NOT_OBJECT.because(
                     "'newRoot' expression must evaluate to an object, but resulting value was: %s. Type of resulting"
                             + " value: '%s'. Input document: %s",
-                    Values.show(value), Values.typeName(value), Values.show(document.toBson()));
+                    Values.show(value), Values.typeName(value), Values.show(row.whole()));
         }
         try (OperatorMemory memory = new OperatorMemory("$replaceRoot", context)) {
             ValueSize size = new ValueSize("$replaceRoot").add(value);
             memory.hold(size.heapBytes() + OperatorMemory.ENCODING_COPIES * size.bytes());
-            return RawDocument.of(value.asDocument()).withMetadata(document.metadata());
+            return RawDocument.of(value.asDocument()).withMetadata(row.metadata());
         }
     }
 
@@ -347,7 +373,7 @@ final class StageStreams {
 
     private static Iterator<RawDocument> documents(
             Stage.Documents documents, OperatorMemory memory, RunContext context) {
-        BsonValue value = Evaluator.evaluate(documents.documents(), new Scope(RawDocument.EMPTY, context));
+        BsonValue value = Evaluator.evaluate(documents.documents(), RawDocument.EMPTY, context);
         if (!value.isArray() || !value.asArray().stream().allMatch(BsonValue::isDocument)) {
             throw (value.isArray() ? NEW_ROOT_NOT_OBJECT : DOCUMENTS_NOT_OBJECTS)
                     .because("$documents needs an array of objects, not %s", Values.show(value));

@@ -1,11 +1,14 @@
 package io.ostraka.query.pipeline;
 
+import static java.util.Objects.requireNonNull;
+
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
-import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.Stage;
@@ -13,93 +16,120 @@ import java.util.function.BooleanSupplier;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** One document per element of an array. What is no array counts as its only element. */
-final class UnwindStream implements DocumentStream {
+/** Returns one row for each element of an array. Any other value counts as its only element. */
+@NullMarked
+final class UnwindStream extends RowStream {
     private static final int CHECK_INTERVAL = 64;
 
     private final Stage.Unwind unwind;
-    private final DocumentStream input;
-    private final BooleanSupplier goesOn;
+    private final RowStream input;
+    private final BooleanSupplier continues;
     private final RunContext context;
     private final OperatorMemory memory;
-    private RawDocument document;
-    private RawCursor elements;
+    private final int slot;
+    private final @Nullable FieldSetter index;
+    private @Nullable PipelineRow parent;
+    private @Nullable RawCursor elements;
     private long position;
     private int arrayBytes;
 
-    /** @param goesOn whether the array of the last document belongs behind that of the one before */
-    UnwindStream(Stage.Unwind unwind, DocumentStream input, BooleanSupplier goesOn, RunContext context) {
+    /** {@code continues} reports whether the array of the input's last row continues that of the row before. */
+    UnwindStream(Stage.Unwind unwind, RowStream input, BooleanSupplier continues, RunContext context) {
+        super(input.slots(), input);
         this.context = context;
         this.memory = new OperatorMemory("$unwind", context);
-        this.goesOn = goesOn;
+        this.continues = continues;
         this.unwind = unwind;
         this.input = input;
+        slot = input.slots().of(unwind.path().first());
+        index = unwind.indexField()
+                .map(path -> new FieldSetter(path, input.slots()))
+                .orElse(null);
     }
 
     @Override
-    public RawDocument next() {
+    public @Nullable PipelineRow nextRow() {
         while (true) {
-            if (elements != null) {
-                if (elements.next()) {
-                    if (position % CHECK_INTERVAL == 0) {
-                        context.interruption().check();
-                    }
-                    return numbered(replaced(document, 0, elements), new BsonInt64(position++));
+            if (parent != null && elements != null && elements.next()) {
+                if (position % CHECK_INTERVAL == 0) {
+                    context.interruption().check();
                 }
-                elements = null;
+                return numbered(replaced(new PipelineRow(parent), elements.copy()), new BsonInt64(position++));
             }
-            document = null;
+            parent = null;
+            elements = null;
             memory.close();
-            document = input.next();
-            if (document == null) {
+            PipelineRow row = input.nextRow();
+            if (row == null) {
                 return null;
             }
-            RawCursor found = unwind.path().find(document);
+            RawCursor found = row.find(slot);
+            for (int i = 1; i < unwind.path().length() && found != null; i++) {
+                found = found.isDocument() ? found.document().find(unwind.path().part(i)) : null;
+            }
             arrayBytes = found == null ? 0 : found.valueSize();
             if (found == null || found.typeByte() == 0x0A || found.typeByte() == 0x06) {
                 if (unwind.keepsEmpty()) {
-                    return numbered(document, BsonNull.VALUE);
+                    return numbered(row, BsonNull.VALUE);
                 }
             } else if (!found.isArray()) {
-                return numbered(document, BsonNull.VALUE);
+                return numbered(row, BsonNull.VALUE);
             } else if (!found.document().isEmpty()) {
-                memory.hold(document.size());
+                memory.hold(row.size());
+                parent = row;
                 elements = found.document().cursor();
-                position = goesOn.getAsBoolean() ? position : 0;
+                position = continues.getAsBoolean() ? position : 0;
             } else if (unwind.keepsEmpty()) {
-                return numbered(replaced(document, 0, null), BsonNull.VALUE);
+                return numbered(replaced(row, null), BsonNull.VALUE);
             }
         }
     }
 
-    /** The document with the array replaced by one element, or without it. */
-    private RawDocument replaced(RawDocument level, int part, RawCursor element) {
-        // Not the size of the level: each element of a large array would take as much memory as all of them.
-        RawBuilder builder = new RawBuilder(level.size() - arrayBytes + (element == null ? 0 : element.valueSize()));
+    /** Replaces the array by one element, or removes it. */
+    private PipelineRow replaced(PipelineRow row, @Nullable RawCursor element) {
+        if (unwind.path().length() > 1) {
+            RawCursor outer = requireNonNull(row.find(slot));
+            // Each element of a large array must not take as much memory as all of them.
+            RawBuilder out =
+                    new RawBuilder(outer.valueSize() - arrayBytes + (element == null ? 0 : element.valueSize()) + 8);
+            writeReplaced(out.openDocument(""), outer.document(), 1, element);
+            row.set(slot, out.buildValue());
+        } else if (element != null) {
+            row.set(slot, element);
+        } else {
+            row.remove(slot);
+        }
+        return row;
+    }
+
+    private void writeReplaced(RawBuilder out, RawDocument level, int part, @Nullable RawCursor element) {
         FieldPath path = unwind.path();
-        RawCursor field = level.cursor();
-        while (field.next()) {
-            if (!field.nameEquals(path.part(part))) {
-                builder.element(field);
-            } else if (part < path.length() - 1) {
-                builder.put(path.part(part), replaced(field.document(), part + 1, element));
+        for (RawCursor field = level.cursor(); field.next(); ) {
+            boolean last = part == path.length() - 1;
+            if (!field.nameEquals(path.part(part)) || (!last && !field.isDocument())) {
+                out.element(field);
+            } else if (!last) {
+                writeReplaced(out.openDocument(path.part(part)), field.document(), part + 1, element);
+                out.close();
             } else if (element != null) {
-                builder.value(path.last(), element);
+                out.value(path.last(), element);
             }
         }
-        return builder.build().withMetadata(level.metadata());
     }
 
-    private RawDocument numbered(RawDocument result, BsonValue index) {
-        return unwind.indexField().isPresent()
-                ? FieldSetter.set(result, unwind.indexField().get(), index)
-                : result;
+    private PipelineRow numbered(PipelineRow row, BsonValue number) {
+        if (index != null) {
+            index.set(row, RawCursor.of(number));
+        }
+        return row;
     }
 
     @Override
     public void close() {
         memory.close();
-        input.close();
+        super.close();
     }
 }

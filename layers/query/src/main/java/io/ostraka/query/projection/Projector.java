@@ -1,16 +1,12 @@
 package io.ostraka.query.projection;
 
-import static java.nio.charset.StandardCharsets.UTF_8;
-
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
-import io.ostraka.query.filter.ArrayPosition;
 import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
@@ -18,329 +14,270 @@ import io.ostraka.query.projection.Projection.Branch;
 import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
-import java.util.Collections;
-import java.util.HashSet;
-import java.util.IdentityHashMap;
+import io.ostraka.query.run.Slots;
+import io.ostraka.query.value.ValueSize;
+import io.ostraka.query.value.Values;
+import java.util.ArrayList;
+import java.util.BitSet;
+import java.util.List;
 import java.util.Map;
-import java.util.Set;
+import org.bson.BsonNumber;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
-/** A projection made ready. Copies raw elements; decodes only what expressions name. Safe for many threads. */
+/** A prepared projection. It changes a row's top-level fields, and rebuilds only the subdocuments that it names. Thread-safe. */
+@NullMarked
 public final class Projector {
     private static final int FEW_FIELDS = 16;
 
-    /** The fields of a projection that only keeps a few top-level fields; otherwise null. */
-    private final String[] keptNames;
+    /** What a projection does to one field of a document. */
+    private interface Action {
+        /** Returns the new value as a {@link RawCursor} or a {@link BsonValue}, or null to leave the field as it is. */
+        @Nullable
+        Object apply(PipelineRow row, Run run);
+    }
 
-    /** Has the bit of each kept name's length in bytes, modulo 64, which rejects most other fields at once. */
-    private long keptLengths;
+    /** {@code appended} is set if the field goes behind the kept ones, wherever it was. */
+    private record Field(String name, int slot, boolean appended, Action action) {}
 
-    private final Projection projection;
+    /** The actions on the fields of one document, whose rows have these slots. */
+    private record Level(Slots slots, List<Field> fields, BitSet kept, boolean computes) {}
+
+    private final boolean keepsOthers;
+    private final Slots slots;
     private final RunContext context;
-    private final Map<Node, DocumentTest> matchers = new IdentityHashMap<>();
-    private final Map<Branch, String[]> names = new IdentityHashMap<>();
-    private final Set<Branch> computing = Collections.newSetFromMap(new IdentityHashMap<>());
-    private Positional positional;
+    private final Level top;
+    private @Nullable PositionalProjection positional;
 
-    private record Positional(FieldPath path, ArrayPosition position) {}
-
-    private Projector(Projection projection, Filter filter, RunContext context) {
-        this.projection = projection;
+    private Projector(Projection projection, Filter filter, Slots slots, RunContext context) {
+        this.keepsOthers = projection.mode() == Mode.EXCLUSION;
+        this.slots = slots;
         this.context = context;
-        prepare(projection.root(), new StringBuilder(), filter);
-        keptNames = projection.mode() == Mode.INCLUSION
-                        && projection.isSimple()
-                        && projection.root().fields().size() <= FEW_FIELDS
-                ? projection.root().fields().entrySet().stream()
-                        .filter(field -> field.getValue() instanceof Projection.Keep)
-                        .map(Map.Entry::getKey)
-                        .toArray(String[]::new)
-                : null;
-        for (int i = 0; keptNames != null && i < keptNames.length; i++) {
-            keptLengths |= 1L << keptNames[i].getBytes(UTF_8).length;
-        }
+        top = prepare(projection.root(), slots, new StringBuilder(), filter);
     }
 
-    private RawDocument keep(RawDocument document) {
-        RawCursor field = document.cursor();
-        while (field.next()) {
-            if (!isKept(field)) {
-                return keepOnly(document);
-            }
-        }
-        return document;
-    }
-
-    private RawDocument keepOnly(RawDocument document) {
-        RawBuilder out = new RawBuilder(Math.min(document.size(), 128));
-        for (RawCursor field = document.cursor(); field.next(); ) {
-            if (isKept(field)) {
-                out.element(field);
-            }
-        }
-        return out.build();
-    }
-
-    private boolean isKept(RawCursor field) {
-        if ((keptLengths >>> field.nameLength() & 1) != 0) {
-            for (String name : keptNames) {
-                if (field.nameEquals(name)) {
-                    return true;
-                }
-            }
-        }
-        return false;
-    }
-
-    /** @param filter the query whose matches a positional projection shows */
+    /** Prepares a projection for documents. A positional projection shows what {@code filter} matches. */
     public static Projector of(Projection projection, Filter filter, RunContext context) {
-        return new Projector(projection, filter, context);
+        return new Projector(projection, filter, new Slots(), context);
     }
 
-    private void prepare(Branch branch, StringBuilder path, Filter filter) {
-        names.put(branch, branch.fields().keySet().toArray(String[]::new));
-        branch.fields().forEach((name, node) -> {
+    /** Prepares a stage's projection for rows with these slots. */
+    public static Projector of(Projection projection, Slots slots, RunContext context) {
+        return new Projector(projection, Filter.And.EVERYTHING, slots, context);
+    }
+
+    private Level prepare(Branch branch, Slots own, StringBuilder path, Filter filter) {
+        List<Field> fields = new ArrayList<>();
+        BitSet kept = new BitSet();
+        boolean computes = false;
+        for (Map.Entry<String, Node> entry : branch.fields().entrySet()) {
+            String name = entry.getKey();
+            Node node = entry.getValue();
+            int slot = own.of(name);
             int outer = path.length();
-            switch (node) {
-                case Branch below -> prepare(below, path.append(name).append('.'), filter);
-                case Projection.FirstMatch(var elements) ->
-                    matchers.put(node, FilterCompiler.compile(elements, context));
-                case Projection.Positional _ -> {
-                    FieldPath array = FieldPath.of(path + name);
-                    positional = new Positional(array, ArrayPosition.of(filter, array, context));
+            kept.set(slot);
+            Action action = switch (node) {
+                case Projection.Keep _ -> null;
+                case Projection.Drop _ -> (_, _) -> Values.MISSING;
+                case Projection.Computed(var expression) -> {
+                    computes = true;
+                    Evaluator value = new Evaluator(expression, slots, context);
+                    yield (_, run) -> value.view(run.root);
                 }
-                case Projection.Keep _, Projection.Drop _, Projection.Computed _, Projection.Slice _ -> {}
-            }
-            if (node instanceof Projection.Computed || (node instanceof Branch below && computes(below))) {
-                computing.add(branch);
-            }
+                case Projection.Slice slice -> (row, run) -> run.inNestedArray ? null : slice(row.find(slot), slice);
+                case Projection.FirstMatch(var elements) -> {
+                    DocumentTest test = FilterCompiler.compile(elements, context);
+                    yield (row, _) -> firstMatch(name, row.find(slot), test);
+                }
+                case Projection.Positional _ -> {
+                    positional = new PositionalProjection(FieldPath.of(path + name), filter, context);
+                    yield null;
+                }
+                case Branch inner -> {
+                    Level below = prepare(inner, new Slots(), path.append(name).append('.'), filter);
+                    computes |= below.computes;
+                    yield (row, run) -> run.branch(name, row.find(slot), below);
+                }
+            };
             path.setLength(outer);
-        });
+            if (action != null) {
+                boolean added = node instanceof Projection.Computed || node instanceof Projection.FirstMatch;
+                fields.add(new Field(name, slot, added && !keepsOthers, action));
+            }
+        }
+        return new Level(own, fields, kept, computes);
     }
 
     public RawDocument apply(RawDocument document) {
-        if (keptNames != null) {
-            return keep(document).withMetadata(document.metadata());
-        }
-        Run run = new Run(document, new RawBuilder(document.size()));
-        try (run.memory) {
-            run.fields(positional == null ? document : narrowed(document, 0, document), projection.root());
-            return run.out.build().withMetadata(document.metadata());
+        PipelineRow root = new PipelineRow(slots, document);
+        PipelineRow row = positional == null ? root : new PipelineRow(slots, positional.narrow(document));
+        return apply(row, root).encode();
+    }
+
+    /** Returns the projected row. The argument must not be used afterwards. */
+    public PipelineRow apply(PipelineRow row) {
+        return apply(row, row);
+    }
+
+    private PipelineRow apply(PipelineRow row, PipelineRow root) {
+        try (Run run = new Run(root)) {
+            run.change(row, top);
+            if (row.size() <= ValueSize.MAX_BYTES || !top.computes) {
+                return row;
+            }
+            // The estimate includes replaced fields, which encoding releases.
+            RawDocument encoded = row.encode();
+            PipelineRow.checkSize(encoded.size(), top.fields.getLast().name);
+            return new PipelineRow(slots, encoded);
         }
     }
 
-    /** Reduces the first array on the positional path to the element that the query matched. */
-    private RawDocument narrowed(RawDocument document, int part, RawDocument root) {
-        RawBuilder out = new RawBuilder(document.size());
-        for (RawCursor field = document.cursor(); field.next(); ) {
-            boolean onPath = part < positional.path.length() && field.nameEquals(positional.path.part(part));
-            if (onPath && field.isArray()) {
-                out.openArray(field.name())
-                        .value("0", matchedElement(field.document(), part, root))
-                        .close();
-            } else if (onPath && field.isDocument()) {
-                out.put(field.name(), narrowed(field.document(), part + 1, root));
-            } else {
-                out.element(field);
+    private static @Nullable RawCursor slice(@Nullable RawCursor field, Projection.Slice slice) {
+        if (field == null || !field.isArray()) {
+            return null;
+        }
+        int count = field.document().count();
+        int from = slice.skip() < 0 ? Math.max(0, count + slice.skip()) : Math.min(slice.skip(), count);
+        long to = Math.min(count, (long) from + slice.limit());
+        RawBuilder out = new RawBuilder().openArray("");
+        RawCursor each = field.document().cursor();
+        for (int i = 0; i < to && each.next(); i++) {
+            if (i >= from) {
+                out.value(Integer.toString(i - from), each);
             }
         }
-        return out.build();
+        return out.buildValue();
     }
 
-    private RawCursor matchedElement(RawDocument array, int part, RawDocument root) {
-        int at = positional.position.in(root);
-        if (at < 0) {
-            throw ErrorCode.POSITIONAL_WITHOUT_MATCH.because(
-                    "Executor error during find command :: caused by :: positional operator '.$' couldn't find a"
-                            + " matching element in the array");
+    private Object firstMatch(String name, @Nullable RawCursor field, DocumentTest test) {
+        context.interruption().check();
+        if (field != null && field.isArray()) {
+            for (RawCursor each = field.document().cursor(); each.next(); ) {
+                context.interruption().check();
+                RawBuilder alone =
+                        new RawBuilder(each.elementSize() + 64).openArray(name).value("0", each);
+                if (test.test(alone.buildShortLived())) {
+                    return alone.buildValue();
+                }
+            }
         }
-        RawCursor element = array.find(Integer.toString(at));
-        if (element == null || (part + 1 < positional.path.length() && !element.isDocument() && !element.isArray())) {
-            throw ErrorCode.location(51247, "positional operator '.$' element mismatch");
-        }
-        return element;
+        return Values.MISSING;
     }
 
-    /** One document's projection. */
-    private final class Run {
-
-        private final Scope scope;
-        private final RawBuilder out;
+    /** One row's projection. */
+    private final class Run implements AutoCloseable {
+        private final PipelineRow root;
         private final OperatorMemory memory = new OperatorMemory("A projection", context);
+
+        /** The size of the computed values, which grows with each array element that receives one. */
+        private long computedBytes;
+
         /** Whether the current value is below an array directly within another, where {@code $slice} does not reach. */
         private boolean inNestedArray;
 
-        private Run(RawDocument root, RawBuilder out) {
-
-            this.scope = new Scope(root, context);
-            this.out = out;
+        private Run(PipelineRow root) {
+            this.root = root;
         }
 
-        private void compute(String name, Expression expression) {
-            Evaluator.appendTo(out, name, expression, scope);
-            memory.holdIfLarge(out.size());
-        }
-
-        private boolean keepsOthers() {
-            return projection.mode() == Mode.EXCLUSION;
-        }
-
-        private void fields(RawDocument document, Branch branch) {
-            Set<String> seen = new HashSet<>();
-            String[] wanted = names.get(branch);
-            RawCursor element = document.cursor();
-            while (element.next()) {
-                String name = nameIn(element, branch, wanted);
-                if (name == null) {
-                    if (keepsOthers()) {
-                        out.element(element);
+        private void change(PipelineRow row, Level level) {
+            // Every expression sees the row as it was before the stage.
+            @Nullable Object[] values = new Object[level.fields.size()];
+            long[] sizes = new long[values.length];
+            for (int i = 0; i < values.length; i++) {
+                Field field = level.fields.get(i);
+                values[i] = field.action.apply(row, this);
+                if (values[i] instanceof BsonValue value && !Values.isMissing(value)) {
+                    sizes[i] = measure(value, level);
+                    computedBytes += sizes[i];
+                    memory.holdIfLarge(OperatorMemory.ENCODING_COPIES * computedBytes);
+                    // Decoded values take many times their encoded size, so a row holds only small ones.
+                    if (!(value instanceof EncodedValue) && root.size() + computedBytes > MemoryAccount.EXEMPT_BYTES) {
+                        RawCursor encoded = RawCursor.of(value);
+                        computedBytes += encoded.valueSize() - sizes[i];
+                        values[i] = encoded;
                     }
-                    continue;
+                    PipelineRow.checkSize(computedBytes, field.name);
                 }
-                Node node = branch.fields().get(name);
-                // Computed fields of an inclusion come after the kept ones, in the projection's order.
-                if ((node instanceof Projection.Computed || node instanceof Projection.FirstMatch) && !keepsOthers()) {
-                    continue;
-                }
-                seen.add(name);
-                put(name, element, node);
             }
-            branch.fields().forEach((name, node) -> {
-                if (seen.contains(name)) {
-                    return;
-                }
-                if (node instanceof Projection.FirstMatch) {
-                    context.interruption().check();
-                }
-                if (node instanceof Projection.FirstMatch && document.find(name) instanceof RawCursor array) {
-                    put(name, array, node);
-                } else {
-                    putMissing(name, node);
-                }
-            });
-        }
-
-        private String nameIn(RawCursor element, Branch branch, String[] wanted) {
-            if (wanted.length <= FEW_FIELDS) {
-                for (String name : wanted) {
-                    if (element.nameEquals(name)) {
-                        return name;
-                    }
-                }
-                return null;
+            if (!keepsOthers) {
+                row.retain(level.kept);
             }
-            String name = element.name();
-            return branch.fields().containsKey(name) ? name : null;
-        }
-
-        private void put(String name, RawCursor element, Node node) {
-            switch (node) {
-                case Projection.Keep _, Projection.Positional _ -> out.element(element);
-                case Projection.Drop _ -> {}
-                case Projection.Computed(var expression) -> compute(name, expression);
-                case Projection.Slice slice -> slice(name, element, slice);
-                case Projection.FirstMatch _ -> firstMatch(name, element, matchers.get(node));
-
-                case Branch below -> branch(name, element, below);
+            for (int i = 0; i < values.length; i++) {
+                int slot = level.fields.get(i).slot;
+                if (level.fields.get(i).appended || (values[i] instanceof BsonValue value && Values.isMissing(value))) {
+                    row.remove(slot);
+                }
+                if (values[i] instanceof RawCursor value) {
+                    row.set(slot, value);
+                } else if (values[i] instanceof BsonValue value && !Values.isMissing(value)) {
+                    row.set(slot, value, sizes[i]);
+                }
             }
         }
 
-        private void putMissing(String name, Node node) {
-            switch (node) {
-                case Projection.Computed(var expression) -> compute(name, expression);
-                case Branch below -> {
-                    if (computes(below)) {
-                        out.openDocument(name);
-                        fields(RawDocument.EMPTY, below);
-                        out.close();
-                    }
-                }
-                case Projection.Keep _,
-                        Projection.Drop _,
-                        Projection.Slice _,
-                        Projection.FirstMatch _,
-                        Projection.Positional _ -> {}
+        /** Estimates a value's encoded size. It checks the depth of one that is nested, because stages can repeat that. */
+        @SuppressWarnings("ReferenceEquality")
+        private long measure(BsonValue value, Level level) {
+            if (value instanceof BsonNumber) {
+                return ValueSize.VALUE_BYTES;
             }
+            long bytes = value instanceof EncodedValue && level == top
+                    ? 0
+                    : new ValueSize("An expression").add(value).bytes();
+            return value instanceof EncodedValue view ? view.raw().size() : bytes;
         }
 
-        private void branch(String name, RawCursor element, Branch below) {
-            if (element.isDocument()) {
-                out.openDocument(name);
-                fields(element.document(), below);
+        private @Nullable Object branch(String name, @Nullable RawCursor field, Level below) {
+            if (!reaches(field, below)) {
+                return keepsOthers ? null : Values.MISSING;
+            }
+            RawBuilder out = new RawBuilder(field == null ? 64 : Math.min(field.valueSize() + 32, 1024));
+            write(out, "", field, below, name);
+            return out.buildValue();
+        }
+
+        private static boolean reaches(@Nullable RawCursor value, Level below) {
+            return below.computes || (value != null && (value.isDocument() || value.isArray()));
+        }
+
+        /** Appends a projected subdocument or array under {@code name}. Errors name {@code field}. */
+        private void write(RawBuilder out, String name, @Nullable RawCursor value, Level below, String field) {
+            if (value == null || !value.isArray()) {
+                PipelineRow row = new PipelineRow(
+                        below.slots, value != null && value.isDocument() ? value.document() : RawDocument.EMPTY);
+                change(row, below);
+                row.writeTo(out.openDocument(name));
+                if (below.computes) {
+                    memory.holdIfLarge(OperatorMemory.ENCODING_COPIES * Math.max(computedBytes, out.size()));
+                    PipelineRow.checkSize(out.size(), field);
+                }
                 out.close();
-            } else if (element.isArray()) {
-                out.openArray(name);
-                elements(element.document(), below);
-                out.close();
-            } else if (computes(below)) {
-                out.openDocument(name);
-                fields(RawDocument.EMPTY, below);
-                out.close();
-            } else if (keepsOthers()) {
-                out.element(element);
-            }
-        }
-
-        private void elements(RawDocument array, Branch below) {
-            RawCursor element = array.cursor();
-            int position = 0;
-            while (element.next()) {
-                if (below.fields().size() > FEW_FIELDS) {
-                    context.interruption().check();
-                }
-                String name = Integer.toString(position);
-                int before = out.size();
-                if (element.isDocument() || element.isArray() || computes(below)) {
-                    boolean outer = inNestedArray;
-                    inNestedArray |= element.isArray();
-                    branch(name, element, below);
-                    inNestedArray = outer;
-                } else if (keepsOthers()) {
-                    out.value(name, element);
-                }
-                position += out.size() > before ? 1 : 0;
-            }
-        }
-
-        private void slice(String name, RawCursor element, Projection.Slice slice) {
-            if (!element.isArray() || inNestedArray) {
-                out.element(element);
                 return;
             }
-            int count = element.document().count();
-            int from = slice.skip() < 0 ? Math.max(0, count + slice.skip()) : Math.min(slice.skip(), count);
-            long to = Math.min(count, (long) from + slice.limit());
             out.openArray(name);
-            RawCursor each = element.document().cursor();
-            for (int i = 0; each.next(); i++) {
-                if (i >= from && i < to) {
-                    out.value(Integer.toString(i - from), each);
+            int position = 0;
+            for (RawCursor element = value.document().cursor(); element.next(); ) {
+                if (below.slots.count() > FEW_FIELDS) {
+                    context.interruption().check();
+                }
+                if (reaches(element, below)) {
+                    boolean outer = inNestedArray;
+                    inNestedArray |= element.isArray();
+                    write(out, Integer.toString(position++), element, below, field);
+                    inNestedArray = outer;
+                } else if (keepsOthers) {
+                    out.value(Integer.toString(position++), element);
                 }
             }
             out.close();
         }
 
-        private void firstMatch(String name, RawCursor element, DocumentTest test) {
-            if (!element.isArray()) {
-                return;
-            }
-            RawCursor each = element.document().cursor();
-            while (each.next()) {
-                context.interruption().check();
-                RawDocument alone = new RawBuilder(each.elementSize() + 64)
-                        .openArray(name)
-                        .value("0", each)
-                        .close()
-                        .build();
-                if (test.test(alone)) {
-                    out.openArray(name).value("0", each).close();
-                    return;
-                }
-            }
+        @Override
+        public void close() {
+            memory.close();
         }
-    }
-
-    private boolean computes(Branch branch) {
-        return computing.contains(branch);
     }
 }

@@ -5,11 +5,9 @@ import static io.ostraka.core.error.ErrorCode.QUERY_EXCEEDED_MEMORY_LIMIT_NO_DIS
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.RunContext;
-import java.lang.invoke.MethodHandles;
-import java.lang.invoke.VarHandle;
-import java.nio.ByteOrder;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.Iterator;
 import java.util.List;
 import java.util.PriorityQueue;
@@ -26,47 +24,14 @@ public final class BoundedSort<T> implements AutoCloseable {
     /** Heap per item that does not count towards the limit of a sort. */
     private static final int OBJECT_HEADER_BYTES = 112;
 
-    /** @param prefix of the key: most comparisons end there, without a look at the key's bytes elsewhere in memory */
-    private record Item<T>(KeyString key, long prefix, long arrival, T value, int bytes)
-            implements Comparable<Item<T>> {
-        static <T> Item<T> of(KeyString key, long arrival, T value, int bytes) {
-            return new Item<>(key, prefix(key.bytes()), arrival, value, bytes);
-        }
-
-        /** The first eight bytes as a number that sorts as they do; where there are fewer, zeros. */
-        private static long prefix(byte[] key) {
-            if (key.length >= Long.BYTES) {
-                return (long) BIG_ENDIAN.get(key, 0) ^ Long.MIN_VALUE;
-            }
-            long prefix = 0;
-            for (int i = 0; i < Long.BYTES; i++) {
-                prefix = prefix << Byte.SIZE | (i < key.length ? key[i] & 0xFF : 0);
-            }
-            return prefix ^ Long.MIN_VALUE;
-        }
-
+    private record Item<T>(KeyString key, long arrival, T value, int bytes) implements Comparable<Item<T>> {
         @Override
         public int compareTo(Item<T> other) {
-            if (prefix != other.prefix) {
-                return prefix < other.prefix ? -1 : 1;
-            }
+
             int byKey = key.compareTo(other.key);
             return byKey != 0 ? byKey : Long.compare(arrival, other.arrival);
         }
-
-        @Override
-        public boolean equals(Object other) {
-            return this == other;
-        }
-
-        @Override
-        public int hashCode() {
-            return Long.hashCode(arrival);
-        }
     }
-
-    private static final VarHandle BIG_ENDIAN =
-            MethodHandles.byteArrayViewVarHandle(long[].class, ByteOrder.BIG_ENDIAN);
 
     private final long limit;
     private final long bytesMax;
@@ -96,13 +61,14 @@ public final class BoundedSort<T> implements AutoCloseable {
      * @throws io.ostraka.core.error.CommandException 292 past the bound, where nothing can go to disk
      */
     public void add(KeyString key, T value, int size) {
+        if (!admits(key)) {
+            return;
+        }
         int held = size + key.bytes().length + ITEM_OVERHEAD_BYTES;
-        Item<T> item = Item.of(key, arrived++, value, held);
+        Item<T> item = new Item<>(key, arrived++, value, held);
         boolean few = limit > 0 && runs.isEmpty();
         if (few && first.size() >= limit) {
-            if (item.compareTo(first.peek()) >= 0) {
-                return;
-            }
+
             bytes -= first.poll().bytes;
         }
         bytes += held;
@@ -122,12 +88,14 @@ public final class BoundedSort<T> implements AutoCloseable {
         }
     }
 
+    /** Whether {@link #add} would keep an item with this key, for now. */
+    public boolean admits(KeyString key) {
+        return limit == 0 || !runs.isEmpty() || first.size() < limit || key.compareTo(first.peek().key) < 0;
+    }
+
     /** What is in memory becomes a run. From now on all are kept, as the few that are wanted do not fit. */
     private void spill() {
-        all.addAll(first);
-        first.clear();
-        all.sort(null);
-        Iterator<Item<T>> items = all.iterator();
+        Iterator<Item<T>> items = sorted();
         runs.add(new Iterator<>() {
             @Override
             public boolean hasNext() {
@@ -144,6 +112,17 @@ public final class BoundedSort<T> implements AutoCloseable {
         runs.compact();
     }
 
+    private Iterator<Item<T>> sorted() {
+        first.stream().sorted(Comparator.comparingLong(Item::arrival)).forEach(all::add);
+        first.clear();
+        int[] order = KeySort.order(all.stream().map(item -> item.key.bytes()).toArray(byte[][]::new));
+        List<Item<T>> arrivals = List.copyOf(all);
+        for (int i = 0; i < order.length; i++) {
+            all.set(i, arrivals.get(order[i]));
+        }
+        return all.iterator();
+    }
+
     private void release() {
         all.clear();
         all.trimToSize();
@@ -158,9 +137,7 @@ public final class BoundedSort<T> implements AutoCloseable {
             spill();
             return limited(runs.merged());
         }
-        List<Item<T>> items = limit > 0 ? new ArrayList<>(first) : all;
-        items.sort(null);
-        Iterator<Item<T>> iterator = items.iterator();
+        Iterator<Item<T>> iterator = sorted();
         return new Iterator<>() {
             @Override
             public boolean hasNext() {

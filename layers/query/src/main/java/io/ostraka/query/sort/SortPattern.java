@@ -12,6 +12,7 @@ import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -153,6 +154,14 @@ public record SortPattern(List<Part> parts) {
             values.value(Integer.toString(i), found[i]);
         }
         return values.build();
+    }
+
+    /** Returns the slots of the fields that a key is made from. */
+    public int[] slotsIn(Slots slots) {
+        return parts.stream()
+                .mapToInt(part -> slots.of(part.path.first()))
+                .distinct()
+                .toArray();
     }
 
     /** The pattern as a document. */

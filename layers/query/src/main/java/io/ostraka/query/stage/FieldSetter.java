@@ -8,23 +8,41 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.projection.Projection;
 import io.ostraka.query.projection.Projector;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Sets one field of a document. */
+/** Sets one path of a row or a document. Values on the path that are not documents are replaced. */
 @NullMarked
 public final class FieldSetter {
-    private FieldSetter() {}
+    private final FieldPath path;
+    private final int slot;
 
-    /** Sets a path to an array. Values on the path that are not documents are replaced. */
+    public FieldSetter(FieldPath path, Slots slots) {
+        this.path = path;
+        this.slot = slots.of(path.first());
+    }
+
+    public void set(PipelineRow row, RawCursor value) {
+        if (path.length() == 1) {
+            row.set(slot, value);
+            return;
+        }
+        RawCursor field = row.find(slot);
+        RawDocument old = field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
+        RawDocument below = replace(old, path, 1, value.valueSize(), builder -> builder.value(path.last(), value));
+        row.set(slot, new RawBuilder(below.size() + 8).put("", below).buildValue());
+    }
+
+    /** Sets a path to an array. */
     public static RawDocument set(RawDocument document, FieldPath path, RawDocument array) {
         return replace(document, path, 0, array.size(), builder -> builder.putArray(path.last(), array));
     }
 
-    /** Sets a path to a value. Values on the path that are not documents are replaced. */
     public static RawDocument set(RawDocument document, FieldPath path, BsonValue value) {
         return replace(document, path, 0, 0, builder -> builder.put(path.last(), value));
     }

@@ -11,6 +11,7 @@ import org.bson.BsonDecimal128;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonNumber;
 import org.bson.BsonValue;
 import org.bson.types.Decimal128;
 
@@ -53,17 +54,19 @@ public final class Arithmetic {
             LongBinaryOperator whole,
             DoubleBinaryOperator real,
             BinaryOperator<BsonValue> decimal) {
-        if (one.isDecimal128() || other.isDecimal128()) {
+        if (one instanceof BsonDecimal128 || other instanceof BsonDecimal128) {
             return decimal.apply(one, other);
         }
-        if (one.isDouble() || other.isDouble()) {
+        if (one instanceof BsonDouble || other instanceof BsonDouble) {
             return new BsonDouble(real.applyAsDouble(Values.toDouble(one), Values.toDouble(other)));
         }
-        long left = one.asNumber().longValue();
-        long right = other.asNumber().longValue();
+        long left = ((BsonNumber) one).longValue();
+        long right = ((BsonNumber) other).longValue();
         try {
             long result = whole.applyAsLong(left, right);
-            return one.isInt32() && other.isInt32() ? Values.integer(result) : new BsonInt64(result);
+            return one instanceof BsonInt32 && other instanceof BsonInt32
+                    ? Values.integer(result)
+                    : new BsonInt64(result);
         } catch (ArithmeticException e) {
             return new BsonDouble(real.applyAsDouble(left, right));
         }

@@ -98,6 +98,11 @@ public final class Total {
 
     /** The sum so far; int32 zero of nothing. */
     public BsonValue value() {
+        if (!anyDecimal && whole.signum() == 0 && (!anyDouble || pending == 0)) {
+            return anyDouble
+                    ? new BsonDouble(real + error)
+                    : anyLong ? new BsonInt64(pending) : Values.integer(pending);
+        }
         carry();
         if (anyDecimal) {
             BsonValue sum = Double.isFinite(real) ? decimalSum() : Arithmetic.toDecimal(real);

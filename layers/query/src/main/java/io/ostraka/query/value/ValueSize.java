@@ -3,9 +3,10 @@ package io.ostraka.query.value;
 import static io.ostraka.core.error.ErrorCode.EXCEEDED_MEMORY_LIMIT;
 import static io.ostraka.core.error.ErrorCode.OVERFLOW;
 
-import io.ostraka.core.bson.EncodedDocument;
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import java.util.Map;
 import org.bson.BsonArray;
 import org.bson.BsonValue;
@@ -54,6 +55,7 @@ public final class ValueSize {
         int length = 0;
         for (BsonValue array : arrays) {
             size.add(array);
+            size.overhead += array instanceof EncodedValue view ? view.partsHeapBytes() : 0;
             length += array.asArray().size();
         }
         size.bytes -= (arrays.length - 1L) * VALUE_BYTES;
@@ -76,12 +78,6 @@ public final class ValueSize {
     public ValueSize add(BsonValue value) {
         count(value, 1, 0);
         return this;
-    }
-
-    /** Adds a document that stays encoded. It counts towards the limits about as it would when decoded. */
-    public void addEncoded(RawDocument document) {
-        long counted = encodedBytes(document, false, 0);
-        grow(counted, document.size() + 2L * OBJECT_OVERHEAD - counted);
     }
 
     private long encodedBytes(RawDocument container, boolean array, int level) {
@@ -126,9 +122,10 @@ public final class ValueSize {
             grow(sign * array.size.bytes, sign * array.size.overhead);
             return;
         }
-        if (value instanceof EncodedDocument encoded) {
-            long counted = encodedBytes(encoded.raw(), false, level);
-            grow(sign * counted, sign * (encoded.raw().size() + EncodedDocument.OVERHEAD_BYTES - counted));
+        if (value instanceof EncodedValue view) {
+            // A view counts towards the limits about as it would when decoded.
+            long counted = encodedBytes(view.raw(), value.isArray(), level);
+            grow(sign * counted, sign * (view.raw().size() + Views.OVERHEAD_BYTES - counted));
             return;
         }
         grow(sign * VALUE_BYTES, sign * VALUE_OVERHEAD);

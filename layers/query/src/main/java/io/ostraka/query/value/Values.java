@@ -12,6 +12,8 @@ import org.bson.BsonDecimal128;
 import org.bson.BsonDouble;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonNumber;
 import org.bson.BsonType;
 import org.bson.BsonUndefined;
 import org.bson.BsonValue;
@@ -52,22 +54,24 @@ public final class Values {
     private Values() {}
 
     public static boolean isMissing(BsonValue value) {
-        return value.getBsonType() == BsonType.UNDEFINED;
+        return value instanceof BsonUndefined;
     }
 
     /** Null or missing. */
     public static boolean isNullish(BsonValue value) {
-        return value.isNull() || isMissing(value);
+        return value instanceof BsonNull || isMissing(value);
     }
 
     public static boolean isNumber(BsonValue value) {
-        return value.isNumber() || value.isDecimal128();
+        return value instanceof BsonNumber;
     }
 
     /** False are false, null, missing, and zero of any number type. */
     public static boolean isTrue(BsonValue value) {
+        if (value instanceof BsonBoolean truth) {
+            return truth.getValue();
+        }
         return switch (value.getBsonType()) {
-            case BOOLEAN -> value.asBoolean().getValue();
             case NULL, UNDEFINED -> false;
             case INT32, INT64 -> value.asNumber().longValue() != 0;
             case DOUBLE -> value.asDouble().getValue() != 0;
@@ -154,6 +158,12 @@ public final class Values {
     }
 
     public static double toDouble(BsonValue number) {
+        if (number instanceof BsonDouble real) {
+            return real.getValue();
+        }
+        if (number instanceof BsonInt32 whole) {
+            return whole.getValue();
+        }
         return number.isDecimal128()
                 ? decimalToDouble(number.asDecimal128().getValue())
                 : number.asNumber().doubleValue();

@@ -3,7 +3,6 @@ package io.ostraka.query.window;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.group.AccumulatedFields;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.SpillableList;
@@ -23,6 +22,7 @@ import org.jspecify.annotations.NullMarked;
 final class MovingWindow implements AutoCloseable {
     private final List<RawDocument> partition;
     private final Stage.Accumulated field;
+    private final Evaluator input;
     private final RunContext context;
     /** The suffix states, from the pivot backwards. */
     private SpillableList<RawDocument> before;
@@ -31,7 +31,8 @@ final class MovingWindow implements AutoCloseable {
     private int mark;
     private int taken;
 
-    MovingWindow(List<RawDocument> partition, Stage.Accumulated field, RunContext context) {
+    MovingWindow(List<RawDocument> partition, Stage.Accumulated field, Evaluator input, RunContext context) {
+        this.input = input;
         this.partition = partition;
         this.field = field;
         this.context = context;
@@ -44,8 +45,7 @@ final class MovingWindow implements AutoCloseable {
     }
 
     private void add(Accumulator accumulator, int at) {
-        RawDocument document = partition.get(at);
-        accumulator.add(Evaluator.evaluate(field.input(), new Scope(document, context)));
+        accumulator.add(input.evaluate(partition.get(at)));
     }
 
     /** Returns a window's result. Neither bound may decrease between calls. */

@@ -10,7 +10,6 @@ import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Arithmetic;
@@ -21,6 +20,7 @@ import io.ostraka.query.value.Values;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDouble;
@@ -35,13 +35,16 @@ final class NumberWindows {
     private final List<RawDocument> partition;
     private final Optional<FieldPath> sortedBy;
     private final RunContext context;
+    private final Function<Expression, Evaluator> prepared;
     private final Consumer<BsonValue> results;
 
     NumberWindows(
             List<RawDocument> partition,
             Optional<FieldPath> sortedBy,
             RunContext context,
+            Function<Expression, Evaluator> prepared,
             Consumer<BsonValue> results) {
+        this.prepared = prepared;
         this.partition = partition;
         this.sortedBy = sortedBy;
         this.context = context;
@@ -50,7 +53,7 @@ final class NumberWindows {
 
     private BsonValue value(Expression input, int at) {
         context.interruption().check();
-        return Evaluator.evaluate(input, new Scope(partition.get(at), context));
+        return prepared.apply(input).evaluate(partition.get(at));
     }
 
     private BsonValue position(int at) {

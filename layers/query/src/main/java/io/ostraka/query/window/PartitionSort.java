@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
-import io.ostraka.query.expression.Scope;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.sort.BoundedSort;
@@ -30,7 +29,7 @@ final class PartitionSort implements BlockingStage {
     private record Item(KeyString partition, RawDocument document) {}
 
     private final String stage;
-    private final Expression partition;
+    private final Evaluator partition;
     private final SortPattern order;
     private final RunContext context;
     private final BoundedSort<Item> sort;
@@ -39,7 +38,7 @@ final class PartitionSort implements BlockingStage {
     /** Creates a sorter; {@code stage} names the stage in errors. */
     PartitionSort(String stage, Expression partition, SortPattern order, RunContext context) {
         this.stage = stage;
-        this.partition = partition;
+        this.partition = new Evaluator(partition, context);
         this.order = order;
         this.context = context;
         this.sort = new BoundedSort<>(0, ItemForm.INSTANCE, context);
@@ -48,7 +47,7 @@ final class PartitionSort implements BlockingStage {
     /** Returns the partitions. Each is valid until the next is requested. */
     Iterator<List<RawDocument>> of(DocumentStream input) {
         BlockingStage.forEach(input, context, document -> {
-            BsonValue value = Evaluator.evaluate(partition, new Scope(document, context));
+            BsonValue value = partition.evaluate(document);
             KeyString part = context.collation().key(Values.isMissing(value) ? BsonNull.VALUE : value);
             byte[] within = order.keyOf(document, context.collation()).bytes();
             byte[] key = Arrays.copyOf(part.bytes(), part.bytes().length + within.length);

@@ -5,7 +5,7 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.expression.Evaluator;
-import io.ostraka.query.expression.Scope;
+import io.ostraka.query.expression.Expression;
 import io.ostraka.query.group.AccumulatedFields;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
@@ -17,6 +17,7 @@ import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
+import java.util.IdentityHashMap;
 import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
@@ -37,6 +38,7 @@ public final class WindowExecutor implements BlockingStage {
     private final Stage.WindowFields stage;
     private final RunContext context;
     private final PartitionSort sort;
+    private final IdentityHashMap<Expression, Evaluator> evaluators = new IdentityHashMap<>();
     private final List<SpillableList<BsonValue>> found = new ArrayList<>();
 
     public WindowExecutor(Stage.WindowFields stage, RunContext context) {
@@ -120,7 +122,11 @@ public final class WindowExecutor implements BlockingStage {
     }
 
     private NumberWindows numbers(List<RawDocument> partition, Consumer<BsonValue> values) {
-        return new NumberWindows(partition, sortedBy(), context, values);
+        return new NumberWindows(partition, sortedBy(), context, this::prepared, values);
+    }
+
+    private Evaluator prepared(Expression expression) {
+        return evaluators.computeIfAbsent(expression, _ -> new Evaluator(expression, context));
     }
 
     private Optional<FieldPath> sortedBy() {
@@ -131,12 +137,13 @@ public final class WindowExecutor implements BlockingStage {
     private void over(List<RawDocument> partition, Stage.WindowFields.Over over, Consumer<BsonValue> values) {
         WindowBounds places = new WindowBounds(partition, over.window(), sortedBy());
         Accumulator accumulator = AccumulatedFields.make(over.accumulated(), BsonNull.VALUE, context);
+        Evaluator input = prepared(over.accumulated().input());
         boolean isSmall = accumulator.isSmall();
         int from = 0;
         int taken = 0;
         BsonValue result = Values.MISSING;
         try (OperatorMemory memory = new OperatorMemory(NAME, context);
-                MovingWindow moving = new MovingWindow(partition, over.accumulated(), context)) {
+                MovingWindow moving = new MovingWindow(partition, over.accumulated(), input, context)) {
             for (int i = 0; i < partition.size(); i++) {
                 context.interruption().check();
                 places.moveTo(i);
@@ -155,7 +162,8 @@ public final class WindowExecutor implements BlockingStage {
                 }
                 for (; taken < places.to(); taken++) {
                     RawDocument document = partition.get(taken);
-                    AccumulatedFields.add(over.accumulated(), accumulator, document, new Scope(document, context));
+                    accumulator.add(
+                            AccumulatedFields.ranked(over.accumulated(), input.evaluate(document), document, context));
                     memory.hold(accumulator.peakBytes());
                 }
                 result = over.window().slides() ? accumulator.slidingResult() : accumulator.result();
@@ -196,9 +204,7 @@ public final class WindowExecutor implements BlockingStage {
             context.interruption().check();
             long at = i + shift.by();
             boolean there = at >= 0 && at < partition.size();
-            BsonValue value = there
-                    ? Evaluator.evaluate(shift.output(), new Scope(partition.get((int) at), context))
-                    : Values.MISSING;
+            BsonValue value = there ? prepared(shift.output()).evaluate(partition.get((int) at)) : Values.MISSING;
             values.accept(Values.isMissing(value) ? shift.otherwise() : value);
         }
     }

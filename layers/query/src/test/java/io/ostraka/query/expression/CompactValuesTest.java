@@ -49,6 +49,6 @@ class CompactValuesTest {
     private static BsonValue evaluate(String expression, RawDocument document) {
         RunContext context =
                 new RunContext(0, new BsonTimestamp(0), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT);
-        return Evaluator.evaluate(ExpressionParser.parse(BsonDocument.parse(expression)), new Scope(document, context));
+        return Evaluator.evaluate(ExpressionParser.parse(BsonDocument.parse(expression)), document, context);
     }
 }

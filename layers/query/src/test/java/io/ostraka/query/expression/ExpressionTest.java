@@ -19,7 +19,7 @@ class ExpressionTest {
 
     private static BsonValue evaluate(String expression) {
         BsonValue parsed = BsonDocument.parse("{e: " + expression + "}").get("e");
-        return Evaluator.evaluate(ExpressionParser.parse(parsed), new Scope(doc(DOCUMENT), CONTEXT));
+        return Evaluator.evaluate(ExpressionParser.parse(parsed), doc(DOCUMENT), CONTEXT);
     }
 
     @ParameterizedTest

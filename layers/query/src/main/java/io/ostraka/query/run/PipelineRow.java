@@ -1,0 +1,263 @@
+package io.ostraka.query.run;
+
+import static java.util.Objects.requireNonNull;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.query.value.ValueSize;
+import io.ostraka.query.value.Values;
+import java.util.BitSet;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
+
+/**
+ * A stored document and the changes that stages have made to its top-level fields. It scans the document at most once
+ * to read fields, and only as far as needed. Not thread-safe.
+ */
+@NullMarked
+public final class PipelineRow {
+    /** The new value of a field, in one form or both. */
+    private static final class Change {
+        private static final Change REMOVED = new Change(null, null, 0, false);
+
+        private @Nullable RawCursor encoded;
+        private @Nullable BsonValue decoded;
+
+        /** Orders the fields that are appended. */
+        private final int sequence;
+
+        /** Whether it takes the position of the stored field, if there is one. */
+        private final boolean inPlace;
+
+        private Change(@Nullable RawCursor encoded, @Nullable BsonValue decoded, int sequence, boolean inPlace) {
+            this.encoded = encoded;
+            this.decoded = decoded;
+            this.sequence = sequence;
+            this.inPlace = inPlace;
+        }
+
+        private void writeTo(RawBuilder out, String name) {
+            if (encoded != null) {
+                out.value(name, encoded);
+            } else if (decoded != null) {
+                out.put(name, decoded);
+            }
+        }
+    }
+
+    private final Slots slots;
+
+    // Copies of a row share the document and everything that was read from it.
+    private final RawDocument stored;
+    private final RawCursor scan;
+    private final @Nullable RawCursor[] found;
+    private @Nullable BsonValue @Nullable [] decoded;
+
+    private @Nullable Change @Nullable [] changes;
+    private boolean dropsOthers;
+    private int nextSequence;
+    private long addedBytes;
+
+    /** The view of all fields, until the next change. */
+    private @Nullable BsonValue whole;
+
+    public PipelineRow(Slots slots, RawDocument stored) {
+        this.slots = slots;
+        this.stored = stored;
+        scan = stored.cursor();
+        found = new RawCursor[slots.count()];
+    }
+
+    /** Creates a row that can be changed independently. It copies no field. */
+    public PipelineRow(PipelineRow other) {
+        slots = other.slots;
+        stored = other.stored;
+        scan = other.scan;
+        found = other.found;
+        decoded = other.decoded();
+        changes = other.changes == null ? null : other.changes.clone();
+        dropsOthers = other.dropsOthers;
+        nextSequence = other.nextSequence;
+        addedBytes = other.addedBytes;
+    }
+
+    public RawDocument metadata() {
+        return stored.metadata();
+    }
+
+    /** Estimates the bytes that the row keeps alive, which include those of replaced and removed fields. */
+    public long size() {
+        return stored.size() + addedBytes;
+    }
+
+    /** Returns a field in encoded form, or null if it is absent. The caller must not move the cursor. */
+    public @Nullable RawCursor find(int slot) {
+        Change change = changeOf(slot);
+        if (change != null) {
+            if (change.encoded == null && change.decoded != null) {
+                change.encoded = RawCursor.of(change.decoded);
+            }
+            return change.encoded;
+        }
+        while (found[slot] == null && scan.next()) {
+            int passed = slots.find(scan);
+            if (passed >= 0 && found[passed] == null) {
+                found[passed] = scan.copy();
+            }
+        }
+        return found[slot];
+    }
+
+    /** Returns a field's value, which may be missing. Documents and arrays are {@link Views}. */
+    public BsonValue get(int slot) {
+        Change change = changeOf(slot);
+        if (change != null) {
+            if (change.decoded == null && change.encoded != null) {
+                change.decoded = Views.of(change.encoded);
+            }
+            return change.decoded == null ? Values.MISSING : change.decoded;
+        }
+        BsonValue value = decoded()[slot];
+        if (value == null) {
+            RawCursor field = find(slot);
+            value = field == null ? Values.MISSING : Views.of(field);
+            decoded()[slot] = value;
+        }
+        return value;
+    }
+
+    /** Returns a view of the whole document, for which a changed row is encoded. */
+    public BsonValue whole() {
+        if (whole == null) {
+            whole = Views.of(encode());
+        }
+        return whole;
+    }
+
+    private @Nullable BsonValue[] decoded() {
+        if (decoded == null) {
+            decoded = new BsonValue[found.length];
+        }
+        return decoded;
+    }
+
+    private @Nullable Change changeOf(int slot) {
+        return changes == null ? null : changes[slot];
+    }
+
+    private @Nullable Change[] changes() {
+        whole = null;
+        if (changes == null) {
+            changes = new Change[found.length];
+        }
+        return changes;
+    }
+
+    /** Replaces a field, or appends it if it is absent. Nobody may move the cursor afterwards. */
+    public void set(int slot, RawCursor value) {
+        change(slot, value, null, value.valueSize());
+    }
+
+    /** Replaces or appends a field whose value will take about {@code bytes} when it is encoded. */
+    public void set(int slot, BsonValue value, long bytes) {
+        change(slot, null, value, bytes);
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private void change(int slot, @Nullable RawCursor encoded, @Nullable BsonValue value, long bytes) {
+        Change old = changeOf(slot);
+        changes()[slot] = old == null || old == Change.REMOVED
+                ? new Change(encoded, value, nextSequence++, old == null)
+                : new Change(encoded, value, old.sequence, old.inPlace);
+        addedBytes += bytes + slots.name(slot).length() + 2;
+    }
+
+    public void remove(int slot) {
+        changes()[slot] = Change.REMOVED;
+    }
+
+    /** Removes every field whose slot is not in the set, including those that have no slot. */
+    public void retain(BitSet kept) {
+        @Nullable Change[] all = changes();
+        for (int slot = kept.nextClearBit(0); slot < all.length; slot = kept.nextClearBit(slot + 1)) {
+            all[slot] = Change.REMOVED;
+        }
+        dropsOthers = true;
+    }
+
+    /** Returns the document with its metadata. */
+    public RawDocument encode() {
+        if (changes == null) {
+            return stored;
+        }
+        long expected = addedBytes + (dropsOthers ? Math.min(stored.size(), 128) : stored.size());
+        RawBuilder out = new RawBuilder((int) Math.min(expected, OperatorMemory.STEP_BYTES));
+        writeTo(out);
+        return out.build().withMetadata(stored.metadata());
+    }
+
+    /** Returns a document with the metadata and at least the fields of these slots, in any order. */
+    public RawDocument encode(int[] wanted) {
+        if (changes == null) {
+            return stored;
+        }
+        RawBuilder out = new RawBuilder(64);
+        for (int slot : wanted) {
+            RawCursor field = find(slot);
+            if (field != null) {
+                out.value(slots.name(slot), field);
+            }
+        }
+        return out.buildShortLived().withMetadata(stored.metadata());
+    }
+
+    /** Appends the fields to the builder's open document. */
+    public void writeTo(RawBuilder out) {
+        if (changes == null) {
+            out.elements(stored);
+            return;
+        }
+        boolean[] placed = new boolean[changes.length];
+        for (RawCursor field = stored.cursor(); field.next(); ) {
+            int slot = slots.find(field);
+            Change change = slot < 0 ? null : changes[slot];
+            if (change == null) {
+                if (slot >= 0 || !dropsOthers) {
+                    out.element(field);
+                }
+            } else if (change.inPlace) {
+                // Each occurrence of a repeated name gets the new value.
+                if (placed[slot]) {
+                    checkSize(out.size(), slots.name(slot));
+                }
+                change.writeTo(out, slots.name(slot));
+                placed[slot] = true;
+            }
+        }
+        int[] appended = new int[nextSequence];
+        for (int slot = 0; slot < changes.length; slot++) {
+            Change change = changes[slot];
+            if (change != null && !placed[slot] && (change.encoded != null || change.decoded != null)) {
+                appended[change.sequence] = slot + 1;
+            }
+        }
+        for (int entry : appended) {
+            if (entry > 0) {
+                requireNonNull(changes[entry - 1]).writeTo(out, slots.name(entry - 1));
+            }
+        }
+    }
+
+    /** Fails with {@code BSONObjectTooLarge} if a document is too large to pass between stages. */
+    public static void checkSize(long bytes, String computedField) {
+        if (bytes > ValueSize.MAX_BYTES) {
+            throw ErrorCode.BSON_OBJECT_TOO_LARGE.because(
+                    "The computed field '%s' makes the document larger than %d bytes",
+                    computedField, ValueSize.MAX_BYTES);
+        }
+    }
+}
