@@ -22,6 +22,7 @@ public final class Main {
                    ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
+                   ostraka bench pipelines DIR [SHAPE [DOCUMENTS [SEED...]]]  CPU time of random pipelines, beside MongoDB
                    ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
                    ostraka bench broadcast DIR [ROUNDS [CASES]]  requests for all shards, alone and beside writes, beside MongoDB or another release
                    ostraka bench ids [SECONDS [CLIENTS [BATCH ...]]]  inserts of string _ids beside inserts of ObjectIds, on three shards
@@ -48,7 +49,8 @@ public final class Main {
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         switch (what) {
             case "headline" -> HeadlineBench.run(rest);
-            case "compare", "concurrent", "generated", "standard", "scripts" -> CompareCommand.run(what, rest);
+            case "compare", "concurrent", "generated", "pipelines", "standard", "scripts" ->
+                CompareCommand.run(what, rest);
             case "broadcast" -> BroadcastBench.run(rest);
             case "ids" -> UniqueIdsBench.run(rest);
             case "outages" -> OutagesBench.run(rest);

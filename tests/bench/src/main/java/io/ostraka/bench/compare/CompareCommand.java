@@ -42,17 +42,8 @@ public final class CompareCommand {
                     case "standard" ->
                         new StandardComparison()
                                 .run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
-                    case "generated" ->
-                        new GeneratedComparison(ours, theirs)
-                                .run(
-                                        size,
-                                        arguments.size() > 3
-                                                ? arguments.stream()
-                                                        .skip(3)
-                                                        .map(Long::valueOf)
-                                                        .toList()
-                                                : GeneratedComparison.freshSeeds());
-
+                    case "generated" -> new GeneratedComparison(ours, theirs).run(size, seeds(arguments));
+                    case "pipelines" -> new PipelineComparison(ours, theirs).run(size, seeds(arguments));
                     case "scripts" ->
                         new Comparison(ours, theirs)
                                 .runScripts(
@@ -73,6 +64,12 @@ public final class CompareCommand {
                         mongodb.peakResidentMegabytes());
             }
         }
+    }
+
+    private static List<Long> seeds(List<String> arguments) {
+        return arguments.size() > 3
+                ? arguments.stream().skip(3).map(Long::valueOf).toList()
+                : GeneratedComparison.freshSeeds();
     }
 
     private static String argument(List<String> arguments, int index, String fallback) {

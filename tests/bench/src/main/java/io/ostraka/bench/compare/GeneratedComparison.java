@@ -96,7 +96,7 @@ final class GeneratedComparison {
     }
 
     /** Returns the number of documents found or counted, or the negated error code. */
-    private static long send(Deployment on, RawBsonDocument command) {
+    static long send(Deployment on, RawBsonDocument command) {
         MongoDatabase database = on.client().getDatabase("bench");
         try (ClientSession session = on.client()
                 .startSession(
