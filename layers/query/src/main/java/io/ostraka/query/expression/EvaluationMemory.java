@@ -28,7 +28,7 @@ sealed class EvaluationMemory implements AutoCloseable permits Evaluation {
     static final int ENTRY_HEAP_BYTES = 128;
 
     /** Finding a field can scan this many bytes in the time of one unit of work. */
-    private static final int SCANNED_BYTES = 256;
+    private static final int SCANNED_BYTES = 8;
 
     private static final int SMALL_OPERANDS = 64;
     private static final int WORK_BETWEEN_CHECKS = 4096;

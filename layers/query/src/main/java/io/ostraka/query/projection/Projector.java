@@ -187,6 +187,9 @@ public final class Projector {
             @Nullable Object[] values = new Object[level.fields.size()];
             long[] sizes = new long[values.length];
             for (int i = 0; i < values.length; i++) {
+                if (i > 0 && i % FEW_FIELDS == 0) {
+                    context.interruption().check();
+                }
                 Field field = level.fields.get(i);
                 values[i] = field.action.apply(row, this);
                 if (values[i] instanceof BsonValue value && !Values.isMissing(value)) {

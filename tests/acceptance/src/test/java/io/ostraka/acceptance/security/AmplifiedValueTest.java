@@ -101,7 +101,7 @@ class AmplifiedValueTest extends SmallServersFixture {
                 "filter: {$jsonSchema: {required: [" + join(150_000, i -> "'k" + i + "'") + "]}}",
                 "filter: {a: {$bitsAnySet: [" + "9,".repeat(300_000) + "]}}",
                 "filter: {a: {$in: [" + join(30_000, i -> "/x" + i + "/") + "]}}",
-                "projection: {" + join(50_000, i -> "z" + i + ": '$q" + i + "'") + "}")) {
+                "projection: {" + join(50_000, i -> "z" + i + ": {$max: '$a'}") + "}")) {
             // A router would report the timeout even if the member kept working.
             try (WireClient client = new WireClient(servers.member, "root")) {
                 assertThat(code(client.send(WireClient.command("{find: 'values', maxTimeMS: 1000, " + query + "}"))))

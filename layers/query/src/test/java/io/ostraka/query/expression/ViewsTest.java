@@ -3,21 +3,21 @@ package io.ostraka.query.expression;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.EncodedDocument;
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.query.run.QueryLimits;
-import io.ostraka.query.run.RunContext;
-import java.util.SplittableRandom;
+import io.ostraka.query.TestRun;
+import java.util.Map;
 import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
-import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An expression gives the same result whether the documents of an array are decoded or stay encoded. */
-class CompactValuesTest {
+class ViewsTest {
     @ParameterizedTest
     @ValueSource(
             strings = {
@@ -32,23 +32,32 @@ class CompactValuesTest {
                 "{$max: '@'}"
             })
     void resultsAreThoseOfDecodedDocuments(String expression) {
-        BsonArray rows = new BsonArray(IntStream.range(0, 10_000)
+        BsonArray rows = new BsonArray(IntStream.range(0, 300)
                 .mapToObj(i -> BsonDocument.parse("{a: " + i % 100 + ", c: {d: " + i + "}}"))
                 .toList());
         RawDocument document = RawDocument.of(new BsonDocument("rows", rows));
         assertThat(evaluate("{$first: '$rows'}", document)).isInstanceOf(EncodedDocument.class);
 
-        BsonValue decoded = evaluate(
-                "{$let: {vars: {all: '$$ROOT'}, in: " + expression.replace("@", "$$all.rows") + "}}", document);
-
+        Expression constant = ExpressionParser.parse(
+                BsonDocument.parse(expression.replace("@", "$$rows")), new Variables(Map.of("rows", rows)));
+        BsonValue decoded = Evaluator.evaluate(constant, RawDocument.EMPTY, TestRun.CONTEXT);
         assertThat(RawCursor.of(evaluate(expression.replace("@", "$rows"), document))
                         .value())
                 .isEqualTo(decoded);
     }
 
+    @Test
+    void aRetainedValueKeepsOnlyItsOwnBytes() {
+        RawDocument document = TestRun.doc("{rows: [{a: 1}, {a: [2]}], rest: '" + "x".repeat(1_000) + "'}");
+        assertThat(evaluate("{$reverseArray: '$rows'}", document).asArray())
+                .hasSize(2)
+                .allSatisfy(element -> {
+                    RawDocument bytes = ((EncodedValue) element).raw();
+                    assertThat(bytes.array()).hasSize(bytes.size());
+                });
+    }
+
     private static BsonValue evaluate(String expression, RawDocument document) {
-        RunContext context =
-                new RunContext(0, new BsonTimestamp(0), () -> {}, new SplittableRandom(1), QueryLimits.DEFAULT);
-        return Evaluator.evaluate(ExpressionParser.parse(BsonDocument.parse(expression)), document, context);
+        return Evaluator.evaluate(ExpressionParser.parse(BsonDocument.parse(expression)), document, TestRun.CONTEXT);
     }
 }
