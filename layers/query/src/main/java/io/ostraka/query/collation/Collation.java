@@ -16,8 +16,10 @@ import io.ostraka.core.memory.ExpansionMeter;
 import io.ostraka.query.value.UninterruptibleCalls;
 import java.nio.charset.StandardCharsets;
 import java.util.Comparator;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -51,6 +53,12 @@ public final class Collation {
     private static final int KEY_COPIES = 8;
     private static final int MEASURED_CHARACTERS = 1 << 16;
 
+    private static final int MAX_RECENT = 64;
+    private static final int MAX_RECENT_BYTES = 512;
+
+    /** Saves looking up a locale's rules for each request. */
+    private static final Map<RawDocument, Collation> RECENT = new ConcurrentHashMap<>();
+
     private final BsonDocument shown;
     private final Collator collator;
 
@@ -70,6 +78,24 @@ public final class Collation {
      * @throws io.ostraka.core.error.CommandException 2 BadValue for a locale or an option that does not exist, 14, 40414 or 40415
      */
     public static Collation parse(BsonDocument given) {
+        RawDocument encoded = RawDocument.of(given);
+        Collation known = RECENT.get(encoded);
+        if (known == null) {
+            known = read(given);
+            if (RECENT.size() >= MAX_RECENT) {
+                RECENT.clear();
+            }
+            if (encoded.size() <= MAX_RECENT_BYTES) {
+                RECENT.put(encoded, known);
+            }
+        }
+        // A frozen collator takes a lock for each key, so requests do not share one.
+        return known.isSimple()
+                ? SIMPLE
+                : new Collation(known.shown, known.collator.cloneAsThawed().freeze());
+    }
+
+    private static Collation read(BsonDocument given) {
         BsonDocument document = new BsonDocument();
         // MongoDB reads a null option as absent, except in these two.
         given.forEach((name, value) -> {

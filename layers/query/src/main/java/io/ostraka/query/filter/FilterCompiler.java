@@ -35,10 +35,13 @@ public final class FilterCompiler {
     /** Compiles a filter for rows with these slots. */
     public static Predicate<PipelineRow> compile(Filter filter, Slots slots, RunContext context) {
         return switch (filter) {
-            case Filter.And(var all) -> until(false, compileAll(cheapestFirst(all), slots, context), context);
-            case Filter.Or(var any) -> until(true, compileAll(any, slots, context), context);
+            case Filter.And(var all) ->
+                until(false, compileAll(cheapestFirst(EqualityLists.merge(all, true)), slots, context), context);
+            case Filter.Or(var any) ->
+                until(true, compileAll(EqualityLists.merge(any, false), slots, context), context);
             case Filter.Nor(var none) ->
-                until(true, compileAll(none, slots, context), context).negate();
+                until(true, compileAll(EqualityLists.merge(none, false), slots, context), context)
+                        .negate();
             case Filter.Field(var path, var test) -> field(path, test, slots, context);
             case Filter.Expr expr -> {
                 Evaluator condition = new Evaluator(expr.expression(), slots, context);

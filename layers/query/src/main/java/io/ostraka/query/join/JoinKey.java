@@ -11,12 +11,14 @@ import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -27,13 +29,18 @@ import org.jspecify.annotations.Nullable;
  * @param local the input's field, or the value of the variable that an {@code $expr} compares
  * @param conditions the leading conditions that are the same for every input document
  * @param rest the stages to run on each document's candidates
+ * @param narrows whether those stages can discard candidates, so that a query for one document might read fewer
  */
 @NullMarked
 record JoinKey(
         FieldPath foreign,
         BiFunction<RawDocument, RunContext, List<BsonValue>> local,
         List<BsonDocument> conditions,
-        List<RawDocument> rest) {
+        List<RawDocument> rest,
+        boolean narrows) {
+    private static final Set<String> RESHAPING =
+            Set.of("$addFields", "$lookup", "$project", "$replaceRoot", "$replaceWith", "$set", "$unset", "$unwind");
+
     /** These need the foreign collection's indexes, or change what a field path means. */
     private static final Set<String> NOT_BATCHED = Set.of(
             "$text",
@@ -48,9 +55,14 @@ record JoinKey(
             "$function",
             "CURRENT");
 
+    /** Whether the later stages of the subpipeline can run on documents that were fetched in advance. */
+    static boolean canRunApart(Stage.Lookup stage) {
+        return stage.from().isPresent() && !names(stage.source(), NOT_BATCHED);
+    }
+
     /** Returns empty if the subpipeline must query once per document. */
     static Optional<JoinKey> of(Stage.Lookup stage) {
-        if (stage.from().isEmpty() || names(stage.source(), NOT_BATCHED)) {
+        if (!canRunApart(stage)) {
             return Optional.empty();
         }
         List<BsonDocument> plain = new ArrayList<>();
@@ -61,25 +73,45 @@ record JoinKey(
             Stage.Match.conditions(match)
                     .forEach(condition -> (names(condition, Set.of("$expr")) ? correlated : plain).add(condition));
         }
+        boolean narrows = !rest.stream().allMatch(each -> RESHAPING.contains(each.firstName()))
+                || correlated.stream()
+                                .flatMap(condition -> conjuncts(condition.get("$expr")))
+                                .count()
+                        > (stage.equality().isPresent() ? 0 : 1);
         if (!correlated.isEmpty()) {
             rest.addFirst(
                     RawDocument.of(new BsonDocument("$match", new BsonDocument("$and", new BsonArray(correlated)))));
         }
         return stage.equality()
                 .map(equality -> new JoinKey(
-                        equality.foreign(), (document, _) -> JoinValues.local(document, equality.local()), plain, rest))
+                        equality.foreign(),
+                        (document, _) -> JoinValues.local(document, equality.local()),
+                        plain,
+                        rest,
+                        narrows))
                 .or(() -> correlated.stream()
-                        .flatMap(condition -> equalities(condition.get("$expr")))
-                        .flatMap(pair -> ofVariable(stage, pair, plain, rest).stream())
+                        .flatMap(condition -> conjuncts(condition.get("$expr")))
+                        .flatMap(JoinKey::operands)
+                        .flatMap(pair -> variable(stage, pair).stream()
+                                .map(value -> new JoinKey(
+                                        FieldPath.of(pair.getFirst().substring(1)),
+                                        (document, context) -> List.of(evaluate(value, document, context)),
+                                        plain,
+                                        rest,
+                                        narrows)))
                         .findFirst())
                 .filter(key -> !key.foreign.hasIndex());
     }
 
-    /** Returns the operands of each required {@code $eq} of two paths, in both orders. */
-    private static Stream<List<String>> equalities(@Nullable BsonValue expression) {
-        if (expression instanceof BsonDocument call && call.get("$and") instanceof BsonArray parts) {
-            return parts.stream().flatMap(JoinKey::equalities);
-        }
+    /** Returns the parts of an {@code $expr} that must all hold. Any other condition, given as null, counts as one part. */
+    private static Stream<BsonValue> conjuncts(@Nullable BsonValue expression) {
+        return expression instanceof BsonDocument call && call.get("$and") instanceof BsonArray parts
+                ? parts.stream().flatMap(JoinKey::conjuncts)
+                : Stream.of(Objects.requireNonNullElse(expression, BsonNull.VALUE));
+    }
+
+    /** Returns the operands of an {@code $eq} of two paths, in both orders. */
+    private static Stream<List<String>> operands(BsonValue expression) {
         if (expression instanceof BsonDocument call
                 && call.get("$eq") instanceof BsonArray operands
                 && operands.stream().allMatch(BsonValue::isString)) {
@@ -91,18 +123,16 @@ record JoinKey(
         return Stream.empty();
     }
 
-    private static Optional<JoinKey> ofVariable(
-            Stage.Lookup stage, List<String> pair, List<BsonDocument> conditions, List<RawDocument> rest) {
-        String field = pair.getFirst();
-        if (field.lastIndexOf('$') != 0 || !pair.getLast().startsWith("$$")) {
+    /** If a pair is a foreign field and a path in a {@code let} variable, returns the value that the input gives that path. */
+    private static Optional<Expression> variable(Stage.Lookup stage, List<String> pair) {
+        if (pair.getFirst().lastIndexOf('$') != 0 || !pair.getLast().startsWith("$$")) {
             return Optional.empty();
         }
-        return Optional.ofNullable(stage.let().get(pair.getLast().substring(2)))
-                .map(value -> new JoinKey(
-                        FieldPath.of(field.substring(1)),
-                        (document, context) -> List.of(evaluate(value, document, context)),
-                        conditions,
-                        rest));
+        String[] parts = pair.getLast().substring(2).split("\\.", 2);
+        Optional<FieldPath> path = parts.length == 1 ? Optional.empty() : Optional.of(FieldPath.of(parts[1]));
+        return Optional.ofNullable(stage.let().get(parts[0]))
+                .map(value -> new Expression.Let(
+                        List.of(new Expression.Entry(parts[0], value)), new Expression.Variable(parts[0], path)));
     }
 
     /** A value that fails or is large is not batched, so that its error comes only if the document is needed. */

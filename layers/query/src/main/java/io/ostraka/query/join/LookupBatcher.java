@@ -178,7 +178,7 @@ final class LookupBatcher implements DocumentStream {
                 RawDocument document = next.compact();
                 int number = ++count;
                 bytes += document.size();
-                stopped |= !key.rest().isEmpty() && count > MAX_CANDIDATES * (values.size() + 2);
+                stopped |= key.narrows() && count > MAX_CANDIDATES * (values.size() + 2);
                 if (stopped || bytes > FOUND_BYTES_MAX || !memory.tryHold(waiting + bytes)) {
                     return false;
                 }

@@ -15,6 +15,7 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Slots;
 import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
+import io.ostraka.query.stage.BlockingStage;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.SpillableList;
 import io.ostraka.query.stage.Stage;
@@ -42,6 +43,7 @@ public final class LookupStream extends RowStream {
     private final DocumentStream input;
     private final RunContext context;
     private final FieldSetter as;
+    private final int uncorrelatedStages;
     private @Nullable RawCursor sameForAll;
     private @Nullable SpillableList<RawDocument> heldForAll;
 
@@ -60,6 +62,7 @@ public final class LookupStream extends RowStream {
         this.memory = new OperatorMemory("$lookup", context);
         this.context = context;
         ahead = LookupBatcher.of(stage, input, context);
+        uncorrelatedStages = ahead.isPresent() ? 0 : UncorrelatedPrefix.length(stage);
         this.input = ahead.isPresent() ? ahead.get() : input;
     }
 
@@ -100,21 +103,40 @@ public final class LookupStream extends RowStream {
         if (differsByDocument()) {
             return open(document);
         }
-        if (heldForAll == null) {
-            heldForAll = SpillableList.documents("$lookup", context);
-            try (DocumentStream stream = open(document)) {
-                for (RawDocument next = stream.next(); next != null; next = stream.next()) {
-                    context.interruption().check();
-                    heldForAll.add(next.compact());
-                }
-            }
+        return DocumentStream.of(heldForAll == null ? hold(open(document)) : heldForAll);
+    }
+
+    private SpillableList<RawDocument> hold(DocumentStream stream) {
+        try (stream) {
+            SpillableList<RawDocument> held = SpillableList.documents("$lookup", context);
+            heldForAll = held;
+            BlockingStage.forEach(stream, context, next -> held.add(next.compact()));
+            return held;
         }
-        return DocumentStream.of(heldForAll);
+    }
+
+    /** Returns the output of the uncorrelated stages, unless it is random. */
+    private Optional<List<RawDocument>> uncorrelated() {
+        if (random == null && heldForAll == null) {
+            DocumentStream stream = context.foreign()
+                    .read(
+                            stage.from(),
+                            stage.pipeline().subList(0, uncorrelatedStages),
+                            stage.outer().toLet());
+            if (!stream.isRandom()) {
+                return Optional.of(hold(stream));
+            }
+            stream.close();
+        }
+        return Optional.ofNullable(heldForAll);
     }
 
     private DocumentStream open(RawDocument document) {
-        Optional<List<RawDocument>> found = ahead.flatMap(LookupBatcher::found);
-        List<RawDocument> rest = ahead.map(LookupBatcher::rest).orElse(List.of());
+        Optional<List<RawDocument>> found =
+                uncorrelatedStages > 0 ? uncorrelated() : ahead.flatMap(LookupBatcher::found);
+        List<RawDocument> rest = ahead.isPresent()
+                ? ahead.get().rest()
+                : stage.pipeline().subList(uncorrelatedStages, stage.pipeline().size());
         if (found.isPresent() && rest.isEmpty() && stage.let().isEmpty()) {
             return DocumentStream.of(found.get());
         }

@@ -88,7 +88,7 @@ final class Optimizer {
                 }
             }
         }
-        limitBeforeUnwind(result);
+        sortBeforeUnwinds(result);
         dropUnusedFields(result);
         return result;
     }
@@ -303,25 +303,46 @@ final class Optimizer {
         Collections.rotate(stages.subList(start, end), end - at);
     }
 
-    /** The first n unwound documents come from the first n documents that unwind to any, so the planner can sort and limit. */
-    private static void limitBeforeUnwind(List<Stage> stages) {
+    /**
+     * Lets the planner run a limited sort that follows leading joins, projections and {@code $unwind} stages. The first n
+     * results come from the first n documents that unwind to any.
+     */
+    private static void sortBeforeUnwinds(List<Stage> stages) {
         int at = (int) stages.stream().takeWhile(Stage.Match.class::isInstance).count();
-        if (at + 1 < stages.size()
-                && stages.get(at) instanceof Stage.Unwind unwind
-                && unwind.path().length() == 1
-                && stages.get(at + 1) instanceof Stage.Sort sort
-                && sort.limit() > 0
-                && sort.limit() <= MAX_EARLY_SORT
-                && keepsOrder(unwind, sort)) {
-            stages.add(at, sort);
-            if (!unwind.keepsEmpty()) {
-                BsonArray dropped = new BsonArray(NOT_UNWOUND.stream()
-                        .map(test -> new BsonDocument(unwind.path().text(), test))
-                        .toList());
-                stages.addAll(
-                        at,
-                        Pipeline.stage(new BsonDocument("$match", new BsonDocument("$nor", dropped)), Variables.NONE));
+        List<Stage> passed = stages.stream()
+                .skip(at)
+                .takeWhile(stage -> stage instanceof Stage.Unwind || isOneToOne(stage))
+                .toList();
+        int end = at + passed.size();
+        if (end == stages.size()
+                || !(stages.get(end) instanceof Stage.Sort sort)
+                || sort.limit() == 0
+                || sort.limit() > MAX_EARLY_SORT
+                || passed.stream().allMatch(Optimizer::isOneToOne)
+                || !passed.stream().allMatch(stage -> keepsOrder(stage, sort))) {
+            return;
+        }
+        BsonArray dropped = new BsonArray();
+        for (int i = 0; i < passed.size(); i++) {
+            if (passed.get(i) instanceof Stage.Unwind(var path, var _, var keepsEmpty) && !keepsEmpty) {
+                if (path.length() > 1
+                        || passed.stream()
+                                .limit(i)
+                                .anyMatch(stage -> PathEffect.of(stage, path) != PathEffect.UNCHANGED)) {
+                    // No filter predicts what is dropped. Sorting everything pays only if it saves joins.
+                    if (passed.stream().anyMatch(Stage::readsOthers)) {
+                        stages.set(end, new Stage.Limit(sort.limit()));
+                        stages.add(at, new Stage.Sort(sort.by(), 0));
+                    }
+                    return;
+                }
+                NOT_UNWOUND.forEach(test -> dropped.add(new BsonDocument(path.text(), test)));
             }
+        }
+        stages.add(at, sort);
+        if (!dropped.isEmpty()) {
+            stages.addAll(
+                    at, Pipeline.stage(new BsonDocument("$match", new BsonDocument("$nor", dropped)), Variables.NONE));
         }
     }
 

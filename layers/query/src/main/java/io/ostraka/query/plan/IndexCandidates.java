@@ -2,14 +2,17 @@ package io.ostraka.query.plan;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
 import io.ostraka.query.filter.FilterFolding;
+import io.ostraka.query.filter.Filters;
 import io.ostraka.query.filter.Implication;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.filter.TextFilters;
+import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexDefinition;
@@ -21,12 +24,14 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 
 /** How a query could use each of the indexes there are. */
 final class IndexCandidates {
@@ -151,7 +156,11 @@ final class IndexCandidates {
             return false;
         }
         if (!hasOrderOf(candidate.index())
-                && (!candidate.isSelective() || definition.partial().isPresent())) {
+                && (!candidate.isSelective()
+                        || definition
+                                .partial()
+                                .filter(IndexCandidates::comparesText)
+                                .isPresent())) {
             return false;
         }
         return definition.sparse() ? excludesAbsentKeys(candidate) : coversFilter(candidate.index());
@@ -180,8 +189,24 @@ final class IndexCandidates {
                         && Implication.holds(
                                 query.filter(),
                                 partial,
-                                Optional.of(query.collation()).filter(_ -> hasOrderOf(index))))
+                                Optional.of(query.collation())
+                                        .filter(_ -> hasOrderOf(index) || !comparesText(partial))))
                 .orElse(true);
+    }
+
+    /** Whether a collation can change what a partial filter matches. */
+    private static boolean comparesText(Filter partial) {
+        Predicate<BsonValue> collated =
+                value -> Collation.concerns((byte) value.getBsonType().getValue());
+        return Filters.anyLeaf(
+                partial,
+                leaf -> !(leaf instanceof Filter.Field field)
+                        || switch (field.test()) {
+                            case ValueTest.Exists _, ValueTest.TypeIs _ -> false;
+                            case ValueTest.Compare compare -> collated.test(compare.operand());
+                            case ValueTest.In in -> in.values().stream().anyMatch(collated);
+                            default -> true;
+                        });
     }
 
     /** Whether its strings are in the query's order. */

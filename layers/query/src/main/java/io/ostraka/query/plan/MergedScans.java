@@ -17,7 +17,7 @@ import java.util.Set;
  */
 final class MergedScans {
     /** Walks that are merged; each reads a document before the first is given out. */
-    private static final int SCANS_MAX = 200;
+    static final int SCANS_MAX = 200;
 
     private MergedScans() {}
 
@@ -29,8 +29,20 @@ final class MergedScans {
             IndexCandidates candidates,
             QueryLimits limits,
             Set<PlanningLimit> reached) {
-        if (!candidates.hasOrderOf(candidate.index())) {
-            return Optional.empty();
+        List<PlanNode> scans = sortedParts(candidate, candidates, limits, reached).stream()
+                .map(rest::fetch)
+                .toList();
+        return scans.size() > 1
+                        && PlanMemory.tryMerge(scans.size(), new Filter.And(List.of(rest.onKeys(), rest.onDocuments())))
+                ? Optional.of(new PlanNode.SortMerge(scans, sort))
+                : Optional.empty();
+    }
+
+    /** Divides a scan into scans that each give the query's order. Returns none if that is impossible. */
+    static List<Candidate> sortedParts(
+            Candidate candidate, IndexCandidates candidates, QueryLimits limits, Set<PlanningLimit> reached) {
+        if (candidate.isSorted() || !candidates.hasOrderOf(candidate.index())) {
+            return candidate.isSorted() ? List.of(candidate) : List.of();
         }
         List<IndexBounds> each = List.of(candidate.bounds());
         for (int i = 0; i < candidate.bounds().bounded(); i++) {
@@ -45,7 +57,7 @@ final class MergedScans {
             }
             each = split(each, i, values, limits);
         }
-        List<PlanNode> scans = new ArrayList<>();
+        List<Candidate> parts = new ArrayList<>();
         for (IndexBounds bounds : each) {
             Candidate part = new Candidate(
                     candidate.index(),
@@ -53,14 +65,11 @@ final class MergedScans {
                     candidate.multikey(),
                     candidates.direction(bounds, candidate.multikey()));
             if (!part.isSorted()) {
-                return Optional.empty();
+                return List.of();
             }
-            scans.add(rest.fetch(part));
+            parts.add(part);
         }
-        return scans.size() > 1
-                        && PlanMemory.tryMerge(scans.size(), new Filter.And(List.of(rest.onKeys(), rest.onDocuments())))
-                ? Optional.of(new PlanNode.SortMerge(scans, sort))
-                : Optional.empty();
+        return List.copyOf(parts);
     }
 
     private static List<IndexBounds> split(List<IndexBounds> each, int field, Intervals values, QueryLimits limits) {

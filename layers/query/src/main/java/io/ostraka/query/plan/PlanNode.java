@@ -42,8 +42,9 @@ public sealed interface PlanNode {
      * The different values of an indexed field: one entry of each, the others are passed over.
      *
      * @param path the field, without array positions
+     * @param ownedOnly whether a value counts only if this shard owns a document that has it
      */
-    record DistinctScan(IndexDefinition index, IndexBounds bounds, long multikey, FieldPath path) implements PlanNode {}
+    record DistinctScan(IndexScan keys, FieldPath path, boolean ownedOnly) implements PlanNode {}
 
     /** After each row, skips the entries of the index scan below that have the same values in the first {@code fields}. */
     record FirstPerKey(PlanNode input, int fields) implements PlanNode {}

@@ -88,7 +88,10 @@ public final class PlanPrinter {
                 index(document, scan.index(), scan.bounds(), scan.backwards(), scan.multikey());
             }
             case PlanNode.IdLookup(var index, var bounds) -> index(document, index, bounds, false, 0);
-            case PlanNode.DistinctScan scan -> index(document, scan.index(), scan.bounds(), false, scan.multikey());
+            case PlanNode.DistinctScan(var keys, var _, var _) -> {
+                filter(document, keys.filter());
+                index(document, keys.index(), keys.bounds(), false, keys.multikey());
+            }
             case PlanNode.FirstPerKey first -> document.put("keyFields", new BsonInt64(first.fields()));
             case PlanNode.TextMatch match -> {
                 document.put("parsedTextQuery", match.text().source());
@@ -241,7 +244,8 @@ public final class PlanPrinter {
                                                 + FilterPrinter.print(scan.filter())
                                                         .toJson());
             case PlanNode.IdLookup(var index, var bounds) -> text.append(bounds(index, bounds));
-            case PlanNode.DistinctScan scan -> text.append(bounds(scan.index(), scan.bounds()));
+            case PlanNode.DistinctScan scan ->
+                text.append(bounds(scan.keys().index(), scan.keys().bounds()));
             case PlanNode.TextMatch match ->
                 text.append(' ')
                         .append(FilterPrinter.print(match.text()).toJson())

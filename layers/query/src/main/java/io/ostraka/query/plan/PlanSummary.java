@@ -25,7 +25,8 @@ public final class PlanSummary {
             case PlanNode.CollectionScan _ -> leaves.add("COLLSCAN");
             case PlanNode.IdLookup _ -> leaves.add("IDHACK");
             case PlanNode.IndexScan scan -> leaves.add((counts ? "COUNT_SCAN " : "IXSCAN ") + keys(scan.index()));
-            case PlanNode.DistinctScan scan -> leaves.add("DISTINCT_SCAN " + keys(scan.index()));
+            case PlanNode.DistinctScan scan ->
+                leaves.add("DISTINCT_SCAN " + keys(scan.keys().index()));
             case PlanNode.GeoNear near -> leaves.add("GEO_NEAR " + keys(near.index()));
             case PlanNode.TextMatch match -> {
                 leaves.add("TEXT_MATCH");

@@ -114,11 +114,8 @@ public final class Planner {
             Optional<List<IndexField>> shardKey,
             QueryLimits limits) {
         boolean hinted = query.hint().filter(hint -> !hint.isEmpty()).isPresent();
-        if (shardKey.isPresent()
-                || hinted
-                || path.hasIndex()
-                || !query.collation().isSimple()) {
-            return Optional.empty(); // what is not owned shows only in documents
+        if (hinted || path.hasIndex()) {
+            return Optional.empty();
         }
         if (TextFilters.isIn(query.filter()) || GeoTests.near(query.filter()).isPresent()) {
             return Optional.empty();
@@ -126,15 +123,23 @@ public final class Planner {
         Planner planner = new Planner(query, indexes, Optional.empty(), limits);
         return indexes.stream()
                 .filter(index -> index.definition().isOrdered()
-                        && index.definition().collation().isSimple()
+                        && planner.candidates.hasOrderOf(index)
                         && !index.definition().hidden())
                 .map(planner.candidates::candidate)
                 .filter(candidate -> planner.listsValues(candidate, path))
                 .min(Comparator.comparingInt(
                                 (Candidate candidate) -> -candidate.bounds().leadingPoints())
                         .thenComparingInt(candidate -> candidate.positionOf(path)))
-                .map(best ->
-                        new PlanNode.DistinctScan(best.index().definition(), best.bounds(), best.multikey(), path));
+                .map(best -> new PlanNode.DistinctScan(
+                        new PlanNode.IndexScan(
+                                best.index().definition(),
+                                best.bounds(),
+                                false,
+                                best.multikey(),
+                                false,
+                                planner.candidates.residual(best).onKeys()),
+                        path,
+                        shardKey.isPresent()));
     }
 
     /** Whether the keys within the bounds hold exactly the values that the matching documents have at a path. */
@@ -147,8 +152,7 @@ public final class Planner {
         return candidate.bounds().bounded() > 0
                 && !Multikey.isSet(candidate.multikey(), at)
                 && candidates.isUsable(candidate)
-                && !rest.needsDocuments()
-                && rest.onKeys().isEverything();
+                && !rest.needsDocuments();
     }
 
     /** Returns the limits that planning a query reaches. */

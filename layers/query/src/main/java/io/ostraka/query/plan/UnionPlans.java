@@ -27,7 +27,8 @@ final class UnionPlans {
     /** Limits the size of the outer conditions times the number of branches that repeat them. */
     private static final int MAX_REPEATED_BYTES = 256 << 10;
 
-    private record Scan(Candidate candidate, ResidualFilter rest) {}
+    /** {@code sorted} divides the scan into parts that each give the query's order; it is empty if there are none. */
+    private record Scan(Candidate candidate, ResidualFilter rest, List<Candidate> sorted) {}
 
     private final FindQuery query;
     private final List<PlannedIndex> indexes;
@@ -118,6 +119,7 @@ final class UnionPlans {
         private boolean complete = !Filters.hasExpression(query.filter());
 
         private long repeatedBytes;
+        private int addedScans;
 
         Branches(List<Filter> conditions, int at) {
             if (!expand(conditions, at)) {
@@ -186,21 +188,40 @@ final class UnionPlans {
                 } else if (usable.getFirst().score() >= Candidate.ONE_DOCUMENT || !memory.tryAdd(candidate.bounds())) {
                     break;
                 }
-                scans.add(new Scan(candidate, candidates.residual(candidate)));
+                scans.add(new Scan(candidate, candidates.residual(candidate), sortedParts(candidate, candidates)));
             }
             return scans;
         }
 
+        private List<Candidate> sortedParts(Candidate candidate, IndexCandidates candidates) {
+            if (query.sort().isEmpty() || (!candidate.isSorted() && addedScans >= MergedScans.SCANS_MAX)) {
+                return List.of();
+            }
+            List<Candidate> parts = MergedScans.sortedParts(candidate, candidates, limits, reached);
+            addedScans += Math.max(0, parts.size() - 1);
+            return parts.size() < 2 || parts.stream().allMatch(part -> memory.tryAdd(part.bounds()))
+                    ? parts
+                    : List.of();
+        }
+
+        private void addMerge(List<PlanNode> plans, List<Scan> scans) {
+            List<Scan> parts = scans.stream()
+                    .flatMap(scan -> scan.sorted.stream().map(part -> new Scan(part, scan.rest, List.of())))
+                    .toList();
+            if ((complete && parts.size() == scans.size()) || PlanMemory.tryMerge(parts.size(), query.filter())) {
+                plans.add(end.finish(end.owned(new PlanNode.SortMerge(documents(parts), query.sort())), true));
+            }
+        }
+
         /** Returns false if a branch has no index. */
         boolean addPlans(List<PlanNode> plans, DataProbe data) {
-            if (!query.sort().isEmpty() && (complete || PlanMemory.tryMerge(options.size(), query.filter()))) {
+            if (!query.sort().isEmpty()) {
                 combinations(options.stream()
                                 .map(branch -> branch.stream()
-                                        .filter(scan -> scan.candidate.isSorted())
+                                        .filter(scan -> !scan.sorted.isEmpty())
                                         .toList())
                                 .toList())
-                        .forEach(scans -> plans.add(
-                                end.finish(end.owned(new PlanNode.SortMerge(documents(scans), query.sort())), true)));
+                        .forEach(scans -> addMerge(plans, scans));
             }
             combinations(narrowed(data))
                     .forEach(scans -> plans.add(

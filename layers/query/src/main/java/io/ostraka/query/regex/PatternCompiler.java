@@ -3,7 +3,10 @@ package io.ostraka.query.regex;
 import com.ibm.icu.text.UnicodeSet;
 import io.ostraka.query.regex.Instruction.Op;
 import java.nio.charset.StandardCharsets;
+import java.util.ArrayDeque;
 import java.util.ArrayList;
+import java.util.Arrays;
+import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -17,6 +20,8 @@ final class PatternCompiler {
     private static final int MAX_TERMS = 200_000;
     private static final int MAX_DEPTH = 1_000;
 
+    private static final int MAX_START_STEPS = 200;
+    private static final int ASCII = 128;
     private static final long INSTRUCTION_BYTES = 56;
 
     private final RegexMemory memory;
@@ -47,7 +52,32 @@ final class PatternCompiler {
                 code.set(i, new Instruction(Op.CALL, call.next(), call.first(), entry));
             }
         }
-        return new Program(code.toArray(Instruction[]::new), start, groups.size(), registers, memory.bytes());
+        return new Program(
+                code.toArray(Instruction[]::new), start, groups.size(), registers, startsWith(start), memory.bytes());
+    }
+
+    private boolean[] startsWith(int start) {
+        boolean[] possible = new boolean[ASCII];
+        Deque<Integer> pending = new ArrayDeque<>(List.of(start));
+        for (int visited = 0; !pending.isEmpty(); visited++) {
+            Instruction step = code.get(pending.pop());
+            boolean consumes =
+                    step.op() == Op.LITERAL || ((step.op() == Op.GREEDY || step.op() == Op.LAZY) && step.first() > 0);
+            if (consumes) {
+                for (int c = 0; c < ASCII; c++) {
+                    possible[c] |= step.op() == Op.LITERAL
+                            ? step.literal()[0] == c
+                            : step.set().contains(c);
+                }
+            } else if (visited < MAX_START_STEPS
+                    && (step.op() == Op.SPLIT || step.op() == Op.SAVE_POSITION || step.op() == Op.WORD_BOUNDARY)) {
+                pending.addAll(step.op() == Op.SPLIT ? List.of(step.next(), step.second()) : List.of(step.next()));
+            } else {
+                Arrays.fill(possible, true);
+                break;
+            }
+        }
+        return possible;
     }
 
     /** Returns the index of the term's first instruction. */

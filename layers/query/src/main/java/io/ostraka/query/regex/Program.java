@@ -7,10 +7,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param start the index of the first instruction to run
  * @param groups the number of groups, including group 0
+ * @param startsWith for each ASCII character, whether a match may start with it
  */
 @NullMarked
 @SuppressWarnings("ArrayRecordComponent")
-record Program(Instruction[] code, int start, int groups, int registers, long heapBytes) {
+record Program(Instruction[] code, int start, int groups, int registers, boolean[] startsWith, long heapBytes) {
     /** The stack offset of the caller's registers during a subroutine call. */
     static final int FRAME = 0;
 

@@ -69,10 +69,9 @@ final class Search implements AutoCloseable {
         Instruction first = program.code()[program.start()];
         int last = first.op() == Op.TEXT_START ? text.begin() : text.end();
         for (int start = from; start <= last && !limitExceeded; start = nextStart) {
+            start = skipToCandidate(start, last);
             nextStart = text.after(start);
-            if (!mayStart(first, start)) {
-                nextStart = skipToCandidate(first, nextStart, last);
-            } else {
+            if (mayStart(first, start)) {
                 if (matchAt(start)) {
                     return true;
                 }
@@ -106,20 +105,13 @@ final class Search implements AutoCloseable {
                 : step.op() != Op.GREEDY || step.first() == 0 || text.has(at, step.set());
     }
 
-    /** Skips the ASCII characters that cannot start a match of a leading literal or character class. */
-    private int skipToCandidate(Instruction first, int from, int last) {
+    /** Skips the ASCII characters that cannot start a match. */
+    private int skipToCandidate(int from, int last) {
         byte[] bytes = text.bytes();
+        boolean[] possible = program.startsWith();
         int at = from;
-        if (first.op() == Op.LITERAL) {
-            byte wanted = first.literal()[0];
-            while (at < last && bytes[at] >= 0 && bytes[at] != wanted) {
-                at++;
-            }
-        } else {
-            CodePoints set = first.set();
-            while (at < last && bytes[at] >= 0 && !set.contains(bytes[at])) {
-                at++;
-            }
+        while (at < last && bytes[at] >= 0 && !possible[bytes[at]]) {
+            at++;
         }
         count(at - from);
         return at;

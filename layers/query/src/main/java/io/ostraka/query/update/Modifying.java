@@ -18,7 +18,9 @@ import java.util.Collections;
 import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -71,7 +73,10 @@ final class Modifying {
                                 ? each.isDocument() && test.test(RawDocument.of(each.asDocument()))
                                 : test.test(alone(each)));
             }
-            case Modifier.PullAll(var values) -> pull("$pullAll", place, root, each -> contains(values, each));
+            case Modifier.PullAll(var values) -> {
+                Set<BsonValue> unwanted = keys(values);
+                pull("$pullAll", place, root, each -> unwanted.contains(key(each)));
+            }
             case Modifier.CurrentDate(var timestamp) ->
                 place.set(timestamp ? context.clusterTime() : new BsonDateTime(context.nowMillis()));
             case Modifier.Bit(var steps) -> steps.forEach(step -> bit(place, step.operation(), step.operand()));
@@ -200,17 +205,23 @@ final class Modifying {
 
     private void addToSet(Place place, List<BsonValue> values, BsonDocument root) {
         BsonArray array = arrayToFill("$addToSet", place, root);
+        Set<BsonValue> absent = keys(values);
+        array.forEach(element -> absent.remove(key(element)));
         for (BsonValue value : values) {
-            if (!contains(array, value)) {
+            if (absent.remove(key(value))) {
                 memory.addElements(array.size(), array.size() + 1);
                 array.add(own(value));
             }
         }
     }
 
-    private boolean contains(List<BsonValue> values, BsonValue wanted) {
+    private Set<BsonValue> keys(List<BsonValue> values) {
+        return values.stream().map(this::key).collect(Collectors.toCollection(() -> new TreeSet<>(ValueOrder.ORDER)));
+    }
+
+    private BsonValue key(BsonValue value) {
         context.interruption().check();
-        return values.stream().anyMatch(value -> context.collation().equal(value, wanted));
+        return context.collation().fold(value);
     }
 
     private static void pull(String operator, Place place, BsonDocument root, Predicate<BsonValue> out) {

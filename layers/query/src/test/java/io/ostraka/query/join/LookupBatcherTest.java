@@ -38,7 +38,7 @@ class LookupBatcherTest {
                 .toList();
     }
 
-    @Property(tries = 1_000)
+    @Property(tries = 700)
     void eachIsJoinedAsIfItWereAlone(@ForAll long seed) {
         AnyQuery any = new AnyQuery(seed);
         List<RawDocument> documents = any.documents(30);
@@ -48,8 +48,13 @@ class LookupBatcherTest {
         String correlated = "[{$lookup: {from: 'others', let: {v: '$" + any.one(FIELDS)
                 + "'}, as: 'all', pipeline: [{$match: {_id: {$gt: 2}, $expr: {$and: [{$eq: ['$$v', '$" + any.one(FIELDS)
                 + "']}]}}}, {$sort: {_id: -1}}, {$limit: 2}, {$set: {v: '$$v'}}]}}]";
+        String nested = "[{$lookup: {from: 'others', let: {v: '$" + any.one(FIELDS)
+                + "'}, as: 'all', pipeline: [{$match: {$expr: {$eq: ['$" + any.one(FIELDS)
+                + "', '$$v.b']}}}, {$unset: 'c'}]}}]";
+        String grouped = nested.replace("pipeline: [", "pipeline: [{$group: {_id: '$a', b: {$first: '$b'}}}, ");
         String counted = "[" + join.replace("as:", "pipeline: [{$count: 'n'}], as:") + "]";
-        for (String pipeline : List.of("[" + join + "]", correlated, counted, "[" + join + ", {$unwind: '$all'}]")) {
+        for (String pipeline :
+                List.of("[" + join + "]", correlated, nested, grouped, counted, "[" + join + ", {$unwind: '$all'}]")) {
             for (RunContext context : List.of(CONTEXT, FOLDING)) {
                 List<RawDocument> alone = new ArrayList<>();
                 documents.forEach(each -> alone.addAll(join(List.of(each), others, pipeline, context)));

@@ -17,6 +17,7 @@ import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Checks what queries examine, by the profiler, and that a collection scan gives the same answers. */
 class PlannerTest {
@@ -131,6 +132,10 @@ class PlannerTest {
             {a: 1} | {$unionWith: 'c'}, {$match: {a: 7}} | 4
             {a: 1} | {$setWindowFields: {sortBy: {a: 1}, output: {r: {$rank: {}}}}}, {$limit: 3} | 6
             {a: 1} | {$unwind: '$tags'}, {$sort: {a: -1}}, {$limit: 4} | 8
+            {a: 1} | {$unwind: '$tags'}, {$set: {z: 1}}, {$unwind: '$items'}, {$sort: {a: -1}}, {$limit: 4} | 8
+            {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$unwind: '$tags'}, {$unwind: '$j'}, {$sort: {a: -1}}, {$limit: 4} | 20
+            {g: 1, a: -1}; {st: 1, a: -1} | {$match: {$or: [{g: {$in: [0, 1]}}, {st: 'open'}]}}, {$sort: {a: -1}}, {$limit: 3} | 20
+            {a: 1} | {$limit: 20}, {$lookup: {from: 'c', let: {v: '$a'}, pipeline: [{$count: 'n'}, {$set: {v: '$$v'}}], as: 'j'}} | 1520
             {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$sort: {a: -1}}, {$limit: 3} | 12
             """)
     void examinesLittleMoreThanItReturns(String indexes, String stages, int limit) {
@@ -153,6 +158,42 @@ class PlannerTest {
         index("c", "{g: 1, st: 1, e: 1}");
         assertThat(run("{distinct: 'c', key: 'st', query: {g: 1}}").getList("values", String.class))
                 .containsExactly("done", "open");
+        assertThat(examined()).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "query: {st: {$gt: '', $regex: '^(do|op)'}}",
+                "query: {st: /^[do]/}",
+                "collation: {locale: 'en', strength: 2}"
+            })
+    void distinctSkipsUnderAPatternOrACollation(String options) {
+        database.getCollection("c").dropIndexes();
+        index("c", "{st: 1}" + (options.startsWith("collation") ? ", " + options : ""));
+        assertThat(run("{distinct: 'c', key: 'st', " + options + "}").getList("values", String.class))
+                .containsExactly("done", "open");
+        assertThat(examined()).isLessThan(10);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            quoteCharacter = '"',
+            value = {"g: 1, 2", "st: 'DONE', 1500"})
+    void aCollatedQueryUsesAPartialIndexThatComparesNoStrings(String condition, int work) {
+        database.getCollection("c").dropIndexes();
+        index("c", "{a: 1}, partialFilterExpression: {" + condition + "}");
+        assertThat(aggregate("c", "{$match: {a: 7, " + condition + "}}", ", collation: {locale: 'en', strength: 2}"))
+                .hasSize(1);
+        assertThat(examined()).isEqualTo(work);
+    }
+
+    @Test
+    void aCountStopsAtItsLimit() {
+        database.getCollection("c").dropIndexes();
+        index("c", "{g: 1}");
+        assertThat(run("{count: 'c', query: {g: 1}, skip: 2, limit: 3}").getInteger("n"))
+                .isEqualTo(3);
         assertThat(examined()).isLessThan(10);
     }
 

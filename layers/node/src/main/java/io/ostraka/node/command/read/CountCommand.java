@@ -54,7 +54,7 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
                         query.filter(),
                         () -> reading.context(operation).with(query.collation())))) {
             long n = opened.collection()
-                    .map(collection -> count(opened, collection, query, operation))
+                    .map(collection -> count(opened, collection, query, needed(request), operation))
                     .orElse(0L);
             long afterSkip = Math.max(0, n - request.skip());
             return answer(request.limit() == 0 ? afterSkip : Math.min(afterSkip, request.limit()));
@@ -67,8 +67,18 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
                 .collated(collation);
     }
 
+    /** Returns the number of matches after which the result cannot change. */
+    private static long needed(CountRequest request) {
+        long end = request.skip() + request.limit();
+        return request.limit() == 0 || end < 0 ? Long.MAX_VALUE : end;
+    }
+
     private long count(
-            SnapshotOpener.Opened opened, ReadableCollection collection, FindQuery query, Operation operation) {
+            SnapshotOpener.Opened opened,
+            ReadableCollection collection,
+            FindQuery query,
+            long needed,
+            Operation operation) {
         if (query.filter().isEverything()
                 && query.hint().isEmpty()
                 && opened.snapshot().hasExactTotals()) {
@@ -76,7 +86,7 @@ public final class CountCommand extends DeclaredCommand<CountRequest> {
         }
         Selection selection = Selection.of(query, reading.context(operation).with(query.collation()));
         try (Execution execution = selection.open(opened.snapshot(), collection)) {
-            return execution.count();
+            return execution.documents().skip(needed);
         }
     }
 
