@@ -68,7 +68,7 @@ class TidyTest {
                 .map(source -> source.toString().replaceAll(".*/([^/]+)/src/(?:main|test)/.*/(\\w+)\\.java", "$1/$2"))
                 .toList();
         assertThat(Files.readAllLines(ROOT.resolve("build-support/lint/legacy-classes.txt")))
-                .hasSize(930)
+                .hasSize(926)
                 .isSubsetOf(classes);
     }
 
