@@ -47,6 +47,9 @@ public record HostOptions(String address, List<String> join, String locality, Li
         if (join.stream().anyMatch(host -> !host.equals(address)) && new SecurityOptions(given).isUndecided()) {
             throw new OptionError("--join needs --keyFile, with the same key on every host.");
         }
+        if (given.has("auth") && !given.has("keyFile") && !given.has("clusterAuthMode")) {
+            throw new OptionError("A host with access control needs --keyFile.");
+        }
         return new HostOptions(
                 address,
                 join,

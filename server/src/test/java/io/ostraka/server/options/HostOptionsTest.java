@@ -49,6 +49,7 @@ class HostOptionsTest {
             --advertise 192.0.2.1:1                            | must have the port 27017
             --advertise 0.0.0.0                                | other hosts reach
             --advertise 192.0.2.1 --bind_ip localhost          | only loopback
+            --auth                                             | needs --keyFile
             --port 65530                                       | 19 ports above
             --shards 19                                        | from 0 to 18
             --replSet a                                        | Unrecognised option

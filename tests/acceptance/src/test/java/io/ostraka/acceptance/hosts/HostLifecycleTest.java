@@ -135,7 +135,7 @@ class HostLifecycleTest {
                     () -> connect(uri()),
                     work,
                     () -> {
-                        admin.run("{shardCollection: 'd.things', key: {_id: 'hashed'}}");
+                        admin.run("{shardCollection: 'd.things', key: {_id: 1}}");
                         for (int host = 1; host < HOSTS; host++) {
                             grow(admin, host, backup);
                             client.getDatabase("d").getCollection("marks").insertOne(new Document("_id", host));
@@ -144,7 +144,7 @@ class HostLifecycleTest {
                             awaitArchived(time);
                         }
                         admin.run(
-                                "{reshardCollection: 'd.things', key: {_id: 'hashed'}, forceRedistribution: true, numInitialChunks: 5}");
+                                "{reshardCollection: 'd.things', key: {_id: 'hashed'},  numInitialChunks: 5}");
                         replaceAndRestart(admin);
                     },
                     "seed " + seed);
