@@ -6,6 +6,7 @@ import io.ostraka.bench.compare.HeadlineBench;
 import io.ostraka.bench.compare.OutagesBench;
 import io.ostraka.bench.compare.UniqueIdsBench;
 import io.ostraka.bench.scale.ChunkCountBench;
+import io.ostraka.bench.size.HostsBench;
 import io.ostraka.bench.size.SeriesBench;
 import io.ostraka.bench.size.SizeBench;
 import io.ostraka.bench.size.UndoBench;
@@ -19,6 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench headline DIR           the README's figures beside the MongoDB in DIR, as a table and a plot
+                   ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: speed, memory, the loss of a host
                    ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
@@ -26,7 +28,7 @@ public final class Main {
                    ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
                    ostraka bench broadcast DIR [ROUNDS [CASES]]  requests for all shards, alone and beside writes, beside MongoDB or another release
                    ostraka bench ids [SECONDS [CLIENTS [BATCH ...]]]  inserts of string _ids beside inserts of ObjectIds, on three shards
-                   ostraka bench outages DIR [SEED ...]  a bystander during five kinds of overload, beside MongoDB or another release
+                   ostraka bench outages DIR [hosts] [SEED ...]  a bystander during five kinds of overload, beside MongoDB or another release
                    ostraka bench scripts DIR [SHAPE [ORDERS [PATTERN]]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached, apply, stepdown, cold-stepdown, after-load
                    ostraka bench size DIR add [NAME=VALUE ...]        add a shard
@@ -52,6 +54,7 @@ public final class Main {
             case "compare", "concurrent", "generated", "pipelines", "standard", "scripts" ->
                 CompareCommand.run(what, rest);
             case "broadcast" -> BroadcastBench.run(rest);
+            case "hosts" -> HostsBench.run(rest);
             case "ids" -> UniqueIdsBench.run(rest);
             case "outages" -> OutagesBench.run(rest);
             case "size" -> SizeBench.run(rest);

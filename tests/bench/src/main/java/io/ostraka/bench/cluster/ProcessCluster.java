@@ -99,12 +99,17 @@ public final class ProcessCluster implements AutoCloseable {
                             .flatMap(List::stream)
                             .toList()));
         }
-        Server primary = Server.initiate(members);
+        initiate(members, 1);
+        return members.stream().map(member -> member.host).collect(Collectors.joining(","));
+    }
+
+    /** Forms a replica set, with the user {@code root} if the cluster is secure. */
+    void initiate(List<Server> members, int firstPriority) {
+        Server primary = Server.initiate(members, firstPriority);
         if (!password.isEmpty()) {
             primary.admin("{createUser: 'root', pwd: '" + password + "', roles: ['root']}");
             members.forEach(member -> member.logIn(credentials()));
         }
-        return members.stream().map(member -> member.host).collect(Collectors.joining(","));
     }
 
     private Server spawn(String name, List<String> options) throws IOException {
@@ -113,6 +118,10 @@ public final class ProcessCluster implements AutoCloseable {
                 NEXT_PORT.getAndUpdate(next -> next == 0 ? 0 : next + 1), 1, InetAddress.getLoopbackAddress())) {
             port = free.getLocalPort();
         }
+        return spawn(name, port, options);
+    }
+
+    Server spawn(String name, int port, List<String> options) throws IOException {
         servers.add(new Server(
                 installation,
                 directory.resolve(name),

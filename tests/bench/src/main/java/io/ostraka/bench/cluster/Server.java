@@ -40,7 +40,7 @@ public final class Server implements AutoCloseable {
     private volatile Process process;
     private volatile MongoClient client;
 
-    /** Starts a router if the options have {@code --configdb}, and a member otherwise. Waits until it replies. */
+    /** Starts a host if the options have {@code --join}, a router with {@code --configdb}, and a member otherwise. Waits until it replies. */
     public Server(Installation installation, Path directory, int port, List<String> options) throws IOException {
         this.directory = Files.createDirectories(directory);
         this.options = options;
@@ -48,10 +48,11 @@ public final class Server implements AutoCloseable {
         // Fails if the port is taken, so that the client cannot reach another server.
         new ServerSocket(port, 1, InetAddress.getLoopbackAddress()).close();
         boolean isRouter = options.contains("--configdb");
-        List<String> command = installation.command(isRouter ? "mongos" : "mongod", options);
+        boolean isHost = options.contains("--join");
+        List<String> command = installation.command(isHost ? "start" : isRouter ? "mongos" : "mongod", options);
         command.addAll(List.of("--bind_ip", "127.0.0.1", "--port", Integer.toString(port)));
         if (!isRouter) {
-            command.addAll(List.of("--dbpath", directory.toString()));
+            command.addAll(List.of(isHost ? "--data" : "--dbpath", directory.toString()));
         }
         builder = new ProcessBuilder(command)
                 .redirectErrorStream(true)
@@ -81,14 +82,15 @@ public final class Server implements AutoCloseable {
 
     /** Forms a replica set of this server alone. */
     public void initiate() {
-        var _ = initiate(List.of(this));
+        var _ = initiate(List.of(this), 1);
     }
 
-    /** Forms a replica set, and returns its primary. */
-    static Server initiate(List<Server> members) {
+    /** Forms a replica set, and returns its primary. The other members have priority 1. */
+    static Server initiate(List<Server> members, int firstPriority) {
         List<String> options = members.getFirst().options;
         List<String> entries = IntStream.range(0, members.size())
-                .mapToObj(id -> "{_id: " + id + ", host: '" + members.get(id).host + "'}")
+                .mapToObj(id -> "{_id: " + id + ", host: '" + members.get(id).host + "', priority: "
+                        + (id == 0 ? firstPriority : 1) + "}")
                 .toList();
         members.getFirst()
                 .admin("{replSetInitiate: {_id: '" + options.get(options.indexOf("--replSet") + 1) + "', members: "
@@ -166,6 +168,10 @@ public final class Server implements AutoCloseable {
 
     public long peakResidentMegabytes() throws IOException {
         return counter("status", "VmHWM:") >> 10;
+    }
+
+    public long residentMegabytes() throws IOException {
+        return counter("status", "VmRSS:") >> 10;
     }
 
     public long deviceReadBytes() throws IOException {

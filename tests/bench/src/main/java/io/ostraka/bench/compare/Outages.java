@@ -32,7 +32,7 @@ import org.jspecify.annotations.NullMarked;
  * Measures a light client while other clients cause trouble. All have the same user and application name.
  *
  * @param crowd the client of the troublemakers
- * @param otherShard a direct client of {@code shard1}, which has one member
+ * @param otherShard a direct client of the primary of {@code shard1}
  */
 @NullMarked
 record Outages(MongoClient bystander, MongoClient crowd, MongoClient otherShard, Sizes sizes) {
