@@ -251,13 +251,10 @@ public final class EmbeddedCluster implements AutoCloseable {
                 Optional.empty());
     }
 
-    /** The members share their compiled code, so a fixed rate of mirrored reads keeps them from asking for more while they are new. */
     private StartParameters parameters(RoleOptions options) {
         StartParameters common = security.parameters();
         Map<String, String> all = new HashMap<>(common.others());
-        if (options.isMember()) {
-            all.put("mirrorReads", "{samplingRate: 0.01}");
-        } else if (FormatRaise.keepsScriptsOff(folder.path().resolve("config"))) {
+        if (!options.isMember() && FormatRaise.keepsScriptsOff(folder.path().resolve("config"))) {
             all.put("javascriptEnabled", "false");
         }
         return new StartParameters(common.sessionTimeout(), common.testCommands(), all);

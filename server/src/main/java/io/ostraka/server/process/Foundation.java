@@ -30,8 +30,6 @@ import io.ostraka.core.script.Scripts;
 import io.ostraka.core.task.Closer;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.node.command.analyzer.AnalyzerCommands;
-import io.ostraka.node.command.mirror.MirrorReceiver;
-import io.ostraka.node.command.mirror.MirroredReads;
 import io.ostraka.node.command.support.SourceStage;
 import io.ostraka.node.command.support.WriteConcern;
 import io.ostraka.node.member.FormatRaise;
@@ -240,8 +238,7 @@ final class Foundation implements AutoCloseable {
             DefaultConcerns concerns,
             QueryRules rules,
             ClientGate gate,
-            QueryAnalyzer analyzer,
-            MirroredReads mirrored) {
+            QueryAnalyzer analyzer) {
         AccessControl control = accessControl.apply(new ProcessState(() -> dispatcher.table(), cursors, operations));
 
         CommandTable ungated = commands.and(fence.around(control.commands())).and(List.of(resources.command()));
@@ -260,11 +257,9 @@ final class Foundation implements AutoCloseable {
         dispatcher.reportLatencyTo(member.background()::recordLatency);
         settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
-        dispatcher.timeWith(mirrored);
         dispatcher.tellStateBy(() -> topology.versionOfError(told.isWritable()));
         server = new WireServer(new WireServer.Parts(
-                new MirrorReceiver(member.snapshots(), time, settings.clock(), mirrored, table, operations, cursors)
-                        .before(tests ? failPoints.before(dispatcher::run, table) : dispatcher::run),
+                tests ? failPoints.before(dispatcher::run, table) : dispatcher::run,
                 operations,
                 cursors,
                 Optional.of(settings.key()),

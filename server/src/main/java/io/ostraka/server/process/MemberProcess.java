@@ -26,7 +26,6 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.FailedEntries;
 import io.ostraka.node.command.NodeCommands;
 import io.ostraka.node.command.index.MissingIndexes;
-import io.ostraka.node.command.mirror.MirroredReads;
 import io.ostraka.node.command.replication.MemberRole;
 import io.ostraka.node.command.replication.MemberSections;
 import io.ostraka.node.disk.Scrubber;
@@ -164,7 +163,6 @@ public final class MemberProcess implements AutoCloseable {
     private final UserPublisher users;
     private final ClusterRole cluster;
     private final Overload overload;
-    private final MirroredReads mirrored;
     private final MissingIndexes missingIndexes;
     private final boolean strictStandalone;
     private volatile Balancer.Limits balancerLimits;
@@ -238,7 +236,6 @@ public final class MemberProcess implements AutoCloseable {
             health.addDiagnosis(overload);
             missingIndexes = new MissingIndexes(member.snapshots(), member::context, place);
             health.addDiagnosis(missingIndexes);
-            mirrored = new MirroredReads(member.set(), member.snapshots(), client.join());
             QueryAnalyzer analyzer = MemberAnalyzer.sampler(member, client.join(), foundation.address());
             ClusterFence fence =
                     new ClusterFence(settings.kind, member.set(), cluster::hasShardIdentity, cluster.binding());
@@ -251,8 +248,7 @@ public final class MemberProcess implements AutoCloseable {
                     member.concerns(),
                     member.rules(),
                     cluster.gate(),
-                    analyzer,
-                    mirrored);
+                    analyzer);
             if (settings.kind == Kind.CONFIG) {
                 foundation.dispatcher().serveAsConfigServer();
             }
@@ -298,7 +294,6 @@ public final class MemberProcess implements AutoCloseable {
             foundation.runMaintenance();
             member.snapshots().keySampler().tick(process.clock());
             search.startIfNeeded();
-            mirrored.updateTargets(foundation.tasks());
             member.runMaintenance();
         });
     }
@@ -445,7 +440,6 @@ public final class MemberProcess implements AutoCloseable {
         });
         sections.put("electionMetrics", () -> new BsonDocument("numElectionsWon", new BsonInt64(elections.sum())));
         sections.put("queryAnalyzers", analyzer::status);
-        sections.put("mirroredReads", mirrored::status);
         sections.put("dataFormatVersion", () -> new BsonInt32(member.formatVersion()));
         CommonCommands.Parts common = foundation.common(role(), parameters(), sections);
         List<Command<?>> all = new ArrayList<>(CommonCommands.of(common));
@@ -492,7 +486,6 @@ public final class MemberProcess implements AutoCloseable {
                         Integer.MAX_VALUE,
                         flow::setMinTicketsPerSecond),
                 diskReserve(),
-                mirrored.parameter(),
                 keySampling(),
                 Parameters.Parameter.flag("indexAdvice", true, missingIndexes::setEnabled),
                 Parameters.Parameter.number(

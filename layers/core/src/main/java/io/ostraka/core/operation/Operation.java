@@ -422,7 +422,7 @@ public final class Operation {
                         .map(cursor -> cursor.originatingCommand().get("comment")));
     }
 
-    /** Whether this read is mirrored or belongs to shard key analysis, so that workload statistics omit it. */
+    /** Whether this read belongs to shard key analysis, so that workload statistics omit it. */
     public boolean isAnalysis() {
         return command.equals("analyzeShardKey")
                 || (options.comment().orElse(null) instanceof BsonString comment

@@ -116,7 +116,7 @@ final class Cluster implements AutoCloseable {
                 member.address(),
                 "admin",
                 json(
-                        "{setParameter: 1, mirrorReads: {samplingRate: 0.2}, maxConcurrentMigrations: 4, ttlMonitorSleepSecs: 1, orphanCleanupDelaySecs: %d, minSnapshotHistoryWindowInSeconds: %d}",
+                        "{setParameter: 1, maxConcurrentMigrations: 4, ttlMonitorSleepSecs: 1, orphanCleanupDelaySecs: %d, minSnapshotHistoryWindowInSeconds: %d}",
                         setup.cleanup().orphanDelaySeconds(), setup.cleanup().historySeconds()));
     }
 

@@ -46,7 +46,6 @@ class DiagnosticTypesTest {
             "{find: 'system.profile'}");
 
     private static final List<String> ON_ADMIN = List.of(
-            "serverStatus: 1, mirroredReads: 1",
             "hostInfo: 1",
             "buildInfo: 1",
             "hello: 1",
