@@ -115,7 +115,7 @@ final class HostGroup implements AutoCloseable {
     static Document awaitSettled(Admin admin, int hosts, int voters) {
         AtomicReference<Object> last = new AtomicReference<>();
         try {
-            Awaiting.await(Duration.ofMinutes(3), () -> {
+            Awaiting.await(Duration.ofMinutes(2), () -> {
                 try {
                     Document listed = admin.run("{listHosts: 1}");
                     last.set(listed);

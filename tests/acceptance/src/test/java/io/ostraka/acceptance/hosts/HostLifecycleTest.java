@@ -100,6 +100,13 @@ class HostLifecycleTest {
     @AfterEach
     void killHosts() {
         processes.values().forEach(ChildProcess::kill);
+        processes
+                .values()
+                .forEach(process -> process.output()
+                        .lines()
+                        .filter(line -> !line.matches(".*(Connection|Slow query|uthenticat).*"))
+                        .forEach(System.err::println));
+        processes.clear();
     }
 
     @Test
@@ -143,8 +150,7 @@ class HostLifecycleTest {
                             marks.put(time, host);
                             awaitArchived(time);
                         }
-                        admin.run(
-                                "{reshardCollection: 'd.things', key: {_id: 'hashed'},  numInitialChunks: 5}");
+                        admin.run("{reshardCollection: 'd.things', key: {_id: 'hashed'},  numInitialChunks: 5}");
                         replaceAndRestart(admin);
                     },
                     "seed " + seed);
@@ -164,8 +170,8 @@ class HostLifecycleTest {
 
     private void grow(Admin admin, int host, ToolRun backup) {
         start(host);
-        Awaiting.await(PATIENCE, () -> admin.config("shards").countDocuments() == host + 1);
         HostGroup.awaitSettled(admin, host + 1, host < 2 ? 1 : 3);
+        Awaiting.await(() -> admin.config("shards").countDocuments() == host + 1);
         backup.awaitOutput(String.format(Locale.ROOT, "%08d covers", host + 1));
     }
 
