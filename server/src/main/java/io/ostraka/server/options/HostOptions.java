@@ -108,7 +108,14 @@ public record HostOptions(String address, List<String> join, String locality, Li
         String name = bindIps.map(ips -> ips.stream()
                         .min(Comparator.comparing(HostAddresses::isLoopbackHost))
                         .orElseThrow())
-                .orElse(join.stream().allMatch(HostAddresses::isLoopback) ? "localhost" : "*");
+                // Hosts on one machine use the same name for it, which is the one in their certificate.
+                .orElse(
+                        join.stream().allMatch(HostAddresses::isLoopback)
+                                ? join.stream()
+                                        .findFirst()
+                                        .map(HostAddresses::host)
+                                        .orElse("localhost")
+                                : "*");
         return HostAddresses.of(isWildcard(name) ? HostName.local() : name, port)
                 .toLowerCase(Locale.ROOT);
     }

@@ -30,6 +30,7 @@ class HostOptionsTest {
     @CsvSource(delimiter = '|', textBlock = """
             ''                                                     | localhost:27017  | 127.0.0.1
             --join 127.0.0.1:30000,127.0.0.1 --keyFile k           | 127.0.0.1:27017  | 127.0.0.1
+            --join 127.0.0.1:30000 --keyFile k                     | 127.0.0.1:27017  | 127.0.0.1
             --advertise Db1.invalid --port 30000 --keyFile k       | db1.invalid:30000 | 0.0.0.0
             --advertise 192.0.2.1 --bind_ip 192.0.2.1 --keyFile k  | 192.0.2.1:27017  | 192.0.2.1
             --bind_ip 127.0.0.1,192.0.2.1 --keyFile k              | 192.0.2.1:27017  | 127.0.0.1
