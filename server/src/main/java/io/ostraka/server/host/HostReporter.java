@@ -47,7 +47,7 @@ final class HostReporter implements Task.Step {
     private final Clock clock;
     private volatile @Nullable Received received;
     private volatile boolean removed;
-    private volatile String obstacle = "";
+    private String obstacle = "";
     private @Nullable String configServers;
     private int asked;
 
@@ -66,11 +66,6 @@ final class HostReporter implements Task.Step {
 
     boolean isRemoved() {
         return removed;
-    }
-
-    /** Returns why the last report failed, or an empty text. */
-    String obstacle() {
-        return obstacle;
     }
 
     @Override
