@@ -6,6 +6,7 @@ closes, a command fails or a signal arrives, it unmounts everything and exits. N
 """
 
 import contextlib
+import ctypes
 import errno
 import os
 import random
@@ -29,6 +30,15 @@ MKFS = {
     "xfs": ["mkfs.xfs", "-q", "-f", "-K"],
 }
 EXIT_SIGNALS = (signal.SIGHUP, signal.SIGINT, signal.SIGTERM)
+LIBC = ctypes.CDLL(None, use_errno=True)
+
+
+def call_libc(name: str, *arguments: int | bytes | None) -> int:
+    """Calls a Linux function that portable builds of Python, such as conda-forge's, leave out."""
+    result: int = getattr(LIBC, name)(*arguments)
+    if result < 0:
+        raise OSError(ctypes.get_errno(), f"{name}: {os.strerror(ctypes.get_errno())}")
+    return result
 
 
 def wait_until(condition: Callable[[], bool], event: str) -> None:
@@ -45,7 +55,7 @@ class Image(mfusepy.Operations):
     use_ns = True
 
     def __init__(self, max_stall_seconds: float) -> None:
-        self.contents = os.memfd_create("image")
+        self.contents = call_libc("memfd_create", b"image", 0)
         os.ftruncate(self.contents, IMAGE_BYTES)
         self.max_stall_seconds = max_stall_seconds
         self.changed = threading.Condition()
@@ -187,14 +197,14 @@ class Disk:
     def kill_on_exit(self, pid: str) -> None:
         """Registers a process that must not outlive the disk. A pidfd cannot hit a later process with the same ID."""
         with contextlib.suppress(ProcessLookupError):
-            self.process_handles.append(os.pidfd_open(int(pid)))
+            self.process_handles.append(call_libc("pidfd_open", int(pid), 0))
 
     def remove(self) -> None:
         self.image.power_off()
         self.image.resume()
         for handle in self.process_handles:
             with contextlib.suppress(ProcessLookupError):
-                signal.pidfd_send_signal(handle, signal.SIGKILL)
+                call_libc("pidfd_send_signal", handle, signal.SIGKILL, None, 0)
             exited = select.poll()
             exited.register(handle, select.POLLIN)
             exited.poll(TIMEOUT_SECONDS * 1000)
