@@ -50,7 +50,7 @@ final class Run {
 
     /** Draws each step from those that apply to the state that the previous ones left. */
     static Outcome generate(Setup setup, Mutant mutant) {
-        return new Run(setup).execute(mutant, run -> {
+        return new Run(setup).execute(deploy(setup, mutant), run -> {
             StepGenerator generator = run.open();
             for (int i = 0; i < setup.steps(); i++) {
                 run.perform(generator.next(run::applies));
@@ -61,7 +61,13 @@ final class Run {
 
     /** Draws steps until each of the actions has run. Those of their commands that are {@code required} must have succeeded too. */
     static Outcome cover(Setup setup, List<Action> actions, Predicate<String> required) {
-        return new Run(setup).execute(Mutant.NONE, run -> {
+        return cover(setup, deploy(setup, Mutant.NONE), actions, required);
+    }
+
+    /** Covers the actions on the deployment that {@code deploy} passes to its argument. */
+    static Outcome cover(
+            Setup setup, Consumer<Consumer<Deployment>> deploy, List<Action> actions, Predicate<String> required) {
+        return new Run(setup).execute(deploy, run -> {
             StepGenerator generator = run.open();
             for (List<Action> pending = run.pending(actions, required);
                     !pending.isEmpty();
@@ -106,7 +112,7 @@ final class Run {
 
     /** Performs those of the given steps that apply. */
     static Outcome replay(Setup setup, Mutant mutant, List<Step> steps) {
-        return new Run(setup).execute(mutant, run -> {
+        return new Run(setup).execute(deploy(setup, mutant), run -> {
             for (Step step : steps) {
                 if (run.applies(step)) {
                     run.perform(step);
@@ -115,7 +121,13 @@ final class Run {
         });
     }
 
-    private Outcome execute(Mutant mutant, Consumer<Run> workload) {
+    private static Consumer<Consumer<Deployment>> deploy(Setup setup, Mutant mutant) {
+        return setup.members() == 0
+                ? workload -> SimulatedDeployment.run(setup.seed(), mutant, setup.startsAsReplicaSet(), workload)
+                : workload -> RealDeployment.run(setup.members(), setup.startsAsReplicaSet(), workload);
+    }
+
+    private Outcome execute(Consumer<Consumer<Deployment>> deploy, Consumer<Run> workload) {
         Consumer<Deployment> onDeployment = deployment -> {
             try (Cluster opened = new Cluster(deployment, setup, transcript)) {
                 start(opened);
@@ -123,11 +135,7 @@ final class Run {
             }
         };
         try {
-            if (setup.members() == 0) {
-                SimulatedDeployment.run(setup.seed(), mutant, setup.startsAsReplicaSet(), onDeployment);
-            } else {
-                RealDeployment.run(setup.members(), setup.startsAsReplicaSet(), onDeployment);
-            }
+            deploy.accept(onDeployment);
             return new Outcome(steps, transcript, Optional.empty());
         } catch (RuntimeException | AssertionError failure) {
             String checks = CheckedModeReport.take();

@@ -38,8 +38,11 @@ final class TopologyActions {
 
     private TopologyActions() {}
 
+    /** Hosts replace a removed shard with a new one, which {@link Deployment#replicaSets} cannot follow. */
     private static boolean canDrain(Turn turn) {
-        return turn.model().allowsMigrations() && turn.cluster().shards().size() > 1;
+        return !(turn.cluster().deployment() instanceof HostDeployment)
+                && turn.model().allowsMigrations()
+                && turn.cluster().shards().size() > 1;
     }
 
     private static void createDatabase(Turn turn) {
