@@ -284,6 +284,17 @@ public final class CollectionSource implements TailedSource {
                 .orElse(plain);
     }
 
+    /** Orders the equal scores of a search if its index, which is built in record order, would show a field that a view hides. */
+    public static Pipeline inNeutralSearchOrder(
+            Pipeline pipeline, Optional<ReadableCollection> collection, RunContext context) {
+        return collection
+                .flatMap(stored -> context.indexes()
+                        .visibleFieldsOf(stored.namespace())
+                        .filter(visible -> !PlanOrder.isRecordOrderVisible(stored, visible)))
+                .map(visible -> NeutralOrder.impose(pipeline, visible))
+                .orElse(pipeline);
+    }
+
     private static Pipeline.Pushdown pushdown(Pipeline pipeline, Optional<ReadableCollection> collection) {
         return collection.filter(ReadableCollection::isTimeSeries).isPresent()
                 ? pipeline.pushdownOnTimeSeries(definitions(collection))

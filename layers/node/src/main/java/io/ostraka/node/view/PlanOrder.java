@@ -48,7 +48,17 @@ record PlanOrder(VisibleFields visible, FindQuery query, ReadableCollection coll
     }
 
     private boolean isRecordOrderNeutral() {
-        List<String> key = collection.order().map(order -> order.key().fields()).orElse(List.of());
-        return NeutralOrder.isNeutral(key, visible, query.filter(), query.sort(), query.collation());
+        return NeutralOrder.isNeutral(recordKey(collection), visible, query.filter(), query.sort(), query.collation());
+    }
+
+    /** Whether the order of the records follows only visible fields, whatever the query. */
+    static boolean isRecordOrderVisible(ReadableCollection collection, VisibleFields visible) {
+        return (!collection.isClustered() || visible.contains(ID.text()))
+                && recordKey(collection).stream()
+                        .allMatch(path -> visible.contains(FieldPath.of(path).first()));
+    }
+
+    private static List<String> recordKey(ReadableCollection collection) {
+        return collection.order().map(order -> order.key().fields()).orElse(List.of());
     }
 }

@@ -6,6 +6,7 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterBounds;
+import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.sort.SortPattern;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
@@ -49,8 +50,11 @@ public final class NeutralOrder {
     /** Returns a pipeline whose result does not depend on the order of its input. It keeps the order of a leading sort. */
     public static Pipeline impose(Pipeline pipeline, VisibleFields visible) {
         List<Stage> stages = new ArrayList<>(pipeline.stages());
-        if (pipeline.hasOwnDocuments() || pipeline.search().isPresent()) {
+        if (pipeline.hasOwnDocuments()) {
             return pipeline;
+        }
+        if (pipeline.search().isPresent()) {
+            return breakScoreTies(pipeline, visible);
         }
         int at = (int) stages.stream().takeWhile(Stage.Match.class::isInstance).count();
         int group = (int) stages.stream()
@@ -75,6 +79,37 @@ public final class NeutralOrder {
         if (sortsBy(leading.by(), ID)) {
             return pipeline;
         }
+        return insertSort(stages, at, leading, visible);
+    }
+
+    /** Equal scores would follow the order of the search index and of the shards. A search with a sort ends it with {@code _id}. */
+    private static Pipeline breakScoreTies(Pipeline pipeline, VisibleFields visible) {
+        List<Stage> stages = new ArrayList<>(pipeline.stages());
+        Stage.Search search = (Stage.Search) stages.getFirst();
+        if (search.query() instanceof SearchQuery.Counting
+                || (search.query() instanceof SearchQuery.ByText text
+                        && text.page().isPresent())) {
+            return pipeline;
+        }
+        if (search.query() instanceof SearchQuery.ByText
+                && visible.contains(ID.text())
+                && stages.stream().noneMatch(Stage.Fusion.class::isInstance)) {
+            // The index can sort without reading the documents.
+            BsonDocument sorted = SearchQuery.sortedByScore(search.source().asDocument());
+            stages.set(0, new Stage.Search(SearchQuery.parse(SearchQuery.TEXT_STAGE, sorted), sorted));
+            return new Pipeline(stages);
+        }
+        int at = 1
+                + (int) stages.stream()
+                        .skip(1)
+                        .takeWhile(Stage.Match.class::isInstance)
+                        .count();
+        return at < stages.size() && setsKey(stages.get(at))
+                ? pipeline
+                : insertSort(stages, at, new Stage.Sort(search.query().order(), 0), visible);
+    }
+
+    private static Pipeline insertSort(List<Stage> stages, int at, Stage.Sort leading, VisibleFields visible) {
         List<SortPattern.Part> first = leading.by().parts();
         long limit = leading.limit() > 0
                 ? leading.limit()

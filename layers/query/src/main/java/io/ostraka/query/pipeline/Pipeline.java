@@ -296,6 +296,10 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     private Set<Metadata> metadataOfSource() {
         Set<Metadata> all = metadata();
         all.removeIf(Metadata::isOfStages);
+        if (search().orElse(null) instanceof SearchQuery.ByText text
+                && text.page().isEmpty()) {
+            all.remove(Metadata.SEARCH_SEQUENCE_TOKEN); // Asking a shard for tokens would make it sort the search.
+        }
         return all;
     }
 

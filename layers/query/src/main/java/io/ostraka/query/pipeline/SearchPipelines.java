@@ -23,7 +23,10 @@ final class SearchPipelines {
         if (!stages.isEmpty()
                 && stages.getFirst() instanceof Stage.Search(SearchQuery.ByText text, var source)
                 && text.page().isEmpty()
-                && stages.stream().anyMatch(stage -> stage.metadata().contains(Metadata.SEARCH_SEQUENCE_TOKEN))) {
+                && stages.stream()
+                        // A view's reader gets no tokens, and their order would show an _id that the view hides.
+                        .takeWhile(stage -> !(stage instanceof Stage.Untold))
+                        .anyMatch(stage -> stage.metadata().contains(Metadata.SEARCH_SEQUENCE_TOKEN))) {
             BsonDocument sorted = SearchQuery.sortedByScore(source.asDocument());
             stages.set(0, new Stage.Search(SearchQuery.parse(SearchQuery.TEXT_STAGE, sorted), sorted));
         }

@@ -6,12 +6,16 @@ import static io.ostraka.acceptance.security.AccessCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
+import io.ostraka.acceptance.support.Awaiting;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
+import org.assertj.core.api.SoftAssertions;
 import org.bson.Document;
 import org.bson.types.ObjectId;
 import org.junit.jupiter.api.AfterAll;
@@ -24,8 +28,21 @@ import org.junit.jupiter.params.provider.MethodSource;
 class ViewOrderTest {
     private static final int ROWS = 24;
     private static final List<String> DATABASES = List.of("a", "b");
-    private static final Map<String, IntUnaryOperator> PINS = Map.of("a", n -> n * 7 % ROWS, "b", n -> ROWS - n);
+    // Both put half of the rows on each shard, because search scores depend on a shard's statistics.
+    private static final Map<String, IntUnaryOperator> PINS = Map.of("a", n -> n * 7 % ROWS, "b", n -> ROWS - 1 - n);
+    private static final String SEARCH = "{$search: {text: {path: 'words', query: 'red'}}}";
+    private static final String NEAREST =
+            "{$vectorSearch: {index: 'vectors', path: 'at', queryVector: [0, 0], exact: true, limit: 99}}";
     private static final Map<String, String> VIEWS = Map.ofEntries(
+            Map.entry("searched", ranked(SEARCH, "{n: 1}")),
+            Map.entry("searchedNoId", ranked(SEARCH, "{n: 1, _id: 0}")),
+            Map.entry("nearest", ranked(NEAREST, "{n: 1}")),
+            Map.entry("nearestNoId", ranked(NEAREST, "{n: 1, _id: 0}")),
+            Map.entry(
+                    "text",
+                    ranked("{$match: {$text: {$search: 'red'}}}, {$sort: {s: {$meta: 'textScore'}}}", "{n: 1}")),
+            Map.entry("near", ranked("{$geoNear: {near: [0, 0], distanceField: 'd'}}", "{n: 1, _id: 0}")),
+            Map.entry("measured", "'series', pipeline: [{$unset: 'pin'}]"),
             Map.entry("masked", "'rows', pipeline: [{$unset: 'pin'}]"),
             Map.entry("listed", "'rows', pipeline: [{$project: {_id: 0, n: 1, tenant: 1, day: 1}}]"),
             Map.entry("ranged", "'rows', pipeline: [{$match: {pin: {$gte: 0}}}, {$unset: 'pin'}]"),
@@ -64,6 +81,10 @@ class ViewOrderTest {
         }
     }
 
+    private static String ranked(String stages, String projection) {
+        return "'byPin', pipeline: [%s, {$project: %s}]".formatted(stages, projection);
+    }
+
     private static void shardByPin(MongoClient root, String db) {
         run(root, "{enableSharding: '%s', primaryShard: 's0', $db: 'admin'}".formatted(db));
         run(root, "{shardCollection: '%s.byPin', key: {pin: 1}, $db: 'admin'}".formatted(db));
@@ -71,7 +92,8 @@ class ViewOrderTest {
     }
 
     private static void fill(MongoClient root, String db) {
-        for (String name : List.of("rows", "byPin")) {
+        run(root, "{create: 'series', timeseries: {timeField: 'time', metaField: 'pin'}, $db: '%s'}".formatted(db));
+        for (String name : List.of("rows", "byPin", "series")) {
             root.getDatabase(db)
                     .getCollection(name)
                     .insertMany(IntStream.range(0, ROWS)
@@ -79,13 +101,27 @@ class ViewOrderTest {
                                     .append("n", n)
                                     .append("tenant", "acme")
                                     .append("day", n % 2)
+                                    .append("time", Instant.EPOCH)
+                                    .append("words", n % 2 == 1 ? "red red" : "red blue")
+                                    .append("at", List.of(n % 2 == 1 ? 1.0 : 2.0, 0.0))
                                     .append("pin", PINS.get(db).applyAsInt(n)))
                             .toList());
         }
         for (String key : List.of("{tenant: 1, pin: 1}", "{day: 1, pin: 1}", "{pin: 1}", "{n: 1}")) {
             root.getDatabase(db).getCollection("rows").createIndex(Document.parse(key));
         }
-        root.getDatabase(db).getCollection("byPin").createIndex(new Document("tenant", 1));
+        for (String key : List.of("{tenant: 1}", "{words: 'text'}", "{at: '2d'}")) {
+            root.getDatabase(db).getCollection("byPin").createIndex(Document.parse(key));
+        }
+        run(root, """
+                {createSearchIndexes: 'byPin', $db: '%s', indexes: [
+                  {definition: {mappings: {fields: {words: {type: 'string'}}}}},
+                  {name: 'vectors', type: 'vectorSearch',
+                   definition: {fields: [{type: 'vector', path: 'at', numDimensions: 2, similarity: 'euclidean'}]}}]}
+                """.formatted(db));
+        Awaiting.await(
+                () -> root.getDatabase(db).getCollection("byPin").listSearchIndexes().into(new ArrayList<>()).stream()
+                        .allMatch(index -> index.getBoolean("queryable")));
         run(root, "{create: 'inner', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}], $db: '%s'}".formatted(db));
         VIEWS.forEach((name, view) -> run(root, "{create: '%s', viewOn: %s, $db: '%s'}".formatted(name, view, db)));
         List<String> privileges = VIEWS.keySet().stream()
@@ -138,10 +174,61 @@ class ViewOrderTest {
                         .as(command)
                         .isNotEmpty()
                         .isEqualTo(rows(server, "b", command))
-                        .allSatisfy(row -> assertThat(row.keySet()).isSubsetOf("_id", "n", "tenant", "day", "all"));
+                        .allSatisfy(row -> assertThat(row.keySet())
+                                .isSubsetOf("_id", "n", "tenant", "day", "time", "words", "at", "all"));
             }
             assertThat(run(server.reader, "{count: '%s', query: {tenant: 'acme'}, $db: 'a'}".formatted(view)))
                     .containsEntry("n", ROWS);
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void equalScoresAndDistancesDoNotFollowTheShardKey(Server server) {
+        List<Integer> oddFirst = IntStream.range(0, ROWS)
+                .boxed()
+                .sorted(Comparator.comparing(n -> n % 2 == 0))
+                .toList();
+        SoftAssertions.assertSoftly(softly -> {
+            for (String view : List.of("searched", "searchedNoId", "nearest", "nearestNoId", "text", "near")) {
+                for (String db : DATABASES) {
+                    softly.assertThat(numbers(server, db, "find: '" + view + "'"))
+                            .as(view)
+                            .isEqualTo(oddFirst);
+                    softly.assertThat(numbers(server, db, "find: '" + view + "', skip: 10, limit: 4"))
+                            .as(view)
+                            .isEqualTo(oddFirst.subList(10, 14));
+                }
+                String union = "aggregate: 'acme', cursor: {}, pipeline: [{$match: {n: -1}}, {$unionWith: '%s'}]"
+                        .formatted(view);
+                softly.assertThat(numbers(server, "a", union)).as(view).isEqualTo(oddFirst);
+            }
+        });
+    }
+
+    private static List<Integer> numbers(Server server, String db, String command) {
+        return rows(server, db, command).stream()
+                .map(row -> row.getInteger("n"))
+                .toList();
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void measurementsDoNotFollowARemovedMetaField(Server server) {
+        for (String read : List.of("find: 'measured'", "find: 'measured', sort: {time: 1}")) {
+            assertThat(numbers(server, "a", read)).as(read).hasSize(ROWS).isEqualTo(numbers(server, "b", read));
+        }
+    }
+
+    @ParameterizedTest
+    @MethodSource("servers")
+    void distinctValuesDoNotFollowARemovedField(Server server) {
+        for (String view : List.of("ranged", "keyed", "searched", "measured")) {
+            String command = "{distinct: '%s', key: 'n', $db: '%s'}";
+            assertThat(run(server.reader, command.formatted(view, "a")).getList("values", Integer.class))
+                    .as(view)
+                    .hasSize(ROWS)
+                    .isEqualTo(run(server.reader, command.formatted(view, "b")).get("values"));
         }
     }
 

@@ -324,11 +324,12 @@ public final class AggregateCommand extends DeclaredCommand<AggregateRequest> {
             if (request.hint().isPresent()) {
                 throw ErrorCode.BAD_VALUE.because("A search stage cannot have a hint");
             }
-            return pipeline.open(
+            Pipeline ordered = CollectionSource.inNeutralSearchOrder(pipeline, opened.collection(), context);
+            return ordered.open(
                     reading.search(
                             opened.snapshot(),
                             opened.collection(),
-                            pipeline.search().get(),
+                            ordered.search().orElseThrow(),
                             context,
                             operation),
                     context);

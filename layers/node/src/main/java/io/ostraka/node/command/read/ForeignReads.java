@@ -147,9 +147,10 @@ public final class ForeignReads implements ForeignCollections {
         opener.checkHistory(operation, snapshot, source);
         Optional<ReadableCollection> stored = snapshot.readable(source).filter(entry -> !entry.isView());
         if (pipeline.search().isPresent()) {
+            Pipeline ordered = CollectionSource.inNeutralSearchOrder(pipeline, stored, own);
             DocumentStream found =
-                    opener.search(snapshot, stored, pipeline.search().get(), own, operation);
-            return ChargedStream.ofPipeline(pipeline.open(found, own), all, let, own);
+                    opener.search(snapshot, stored, ordered.search().orElseThrow(), own, operation);
+            return ChargedStream.ofPipeline(ordered.open(found, own), all, let, own);
         }
         Pipeline.Pushdown pushdown = CollectionSource.pushdown(pipeline, snapshot, stored, own, this::query);
         Selection selection = Selection.of(query(pushdown), own);
