@@ -377,6 +377,7 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         return query.countOnly()
                 || query.read().isPresent()
                 || query.skip() > 0
+                || (query.limit() > 1 && !query.sort().isEmpty())
                 || query.projection().isPresent();
     }
 }

@@ -16,26 +16,23 @@ import java.util.Set;
  * all of them together are not: {@code {a: {$in: [1, 2]}}} sorted by {@code b}, on {@code {a: 1, b: 1}}.
  */
 final class MergedScans {
-    /** Walks that are merged; each reads a document before the first is given out. */
+    /** Walks that are merged; each reads an entry before the first is given out. */
     static final int SCANS_MAX = 200;
 
     private MergedScans() {}
 
-    /** Such a plan, if the index allows one. */
-    static Optional<PlanNode> of(
-            Candidate candidate,
-            ResidualFilter rest,
-            SortPattern sort,
-            IndexCandidates candidates,
-            QueryLimits limits,
-            Set<PlanningLimit> reached) {
-        List<PlanNode> scans = sortedParts(candidate, candidates, limits, reached).stream()
-                .map(rest::fetch)
-                .toList();
-        return scans.size() > 1
-                        && PlanMemory.tryMerge(scans.size(), new Filter.And(List.of(rest.onKeys(), rest.onDocuments())))
-                ? Optional.of(new PlanNode.SortMerge(scans, sort))
-                : Optional.empty();
+    /** Merges the {@link #sortedParts} of a scan. With {@code onKeys}, it fetches a document only after the merge. */
+    static Optional<PlanNode> of(List<Candidate> parts, ResidualFilter rest, SortPattern sort, boolean onKeys) {
+        if (parts.size() < 2
+                || !PlanMemory.tryMerge(parts.size(), new Filter.And(List.of(rest.onKeys(), rest.onDocuments())))) {
+            return Optional.empty();
+        }
+        PlanNode merge = new PlanNode.SortMerge(
+                parts.stream()
+                        .map(part -> onKeys ? part.scan(true, rest.onKeys()) : rest.fetch(part))
+                        .toList(),
+                sort);
+        return Optional.of(onKeys ? new PlanNode.Fetch(merge, rest.onDocuments()) : merge);
     }
 
     /** Divides a scan into scans that each give the query's order. Returns none if that is impossible. */

@@ -30,8 +30,7 @@ final class PlanEnd {
     PlanNode finish(PlanNode node, boolean sorted) {
         PlanNode plan = node;
         if (!sorted && !query.countOnly()) {
-            long needed = query.limit() == 0 ? 0 : query.limit() + query.skip();
-            plan = new PlanNode.Sort(plan, query.sort(), Math.max(0, needed));
+            plan = sorted(plan);
         }
         if (query.skip() > 0) {
             plan = plan instanceof PlanNode.Fetch(var entries, var filter) && filter.isEverything()
@@ -50,6 +49,12 @@ final class PlanEnd {
         return plan;
     }
 
+    /** Sorts the rows, and keeps those that the skip and the limit need. */
+    PlanNode sorted(PlanNode node) {
+        long needed = query.limit() == 0 ? 0 : query.limit() + query.skip();
+        return new PlanNode.Sort(node, query.sort(), Math.max(0, needed));
+    }
+
     private Optional<SortPattern> sortKeys() {
         return query.metadata().contains(Metadata.SORT_KEY) ? Optional.of(query.sort()) : Optional.empty();
     }
@@ -57,6 +62,6 @@ final class PlanEnd {
     private static boolean isCovered(PlanNode node) {
         return node instanceof PlanNode.IndexScan scan
                 ? scan.covered()
-                : node.children().stream().anyMatch(PlanEnd::isCovered);
+                : !(node instanceof PlanNode.Fetch) && node.children().stream().anyMatch(PlanEnd::isCovered);
     }
 }

@@ -343,12 +343,29 @@ public final class Planner {
         }
 
         if (!sorted) {
-            Optional<PlanNode> merged = MergedScans.of(candidate, rest, query.sort(), candidates, limits, reached);
+            boolean onKeys = holdsSortKeys(candidate);
+            Optional<PlanNode> merged = MergedScans.of(
+                    MergedScans.sortedParts(candidate, candidates, limits, reached), rest, query.sort(), onKeys);
             if (merged.isPresent()) {
                 return end.finish(end.owned(merged.get()), true);
             }
+            if (onKeys && decided && query.limit() > 0 && !query.countOnly() && holdsShardKey(candidate)) {
+                PlanNode first = end.sorted(end.owned(candidate.scan(true, rest.onKeys())));
+                return end.finish(new PlanNode.Fetch(first, Filter.And.EVERYTHING), true);
+            }
         }
         return end.finish(end.owned(rest.fetch(candidate)), sorted);
+    }
+
+    /** Whether documents made of the index keys sort as the stored ones do. */
+    private boolean holdsSortKeys(Candidate candidate) {
+        return candidate.multikey() == 0
+                && candidate.index().definition().isOrdered()
+                && candidate.index().definition().collation().isSimple()
+                && query.metadata().isEmpty()
+                && candidate.holds(query.sort().parts().stream()
+                        .map(SortPattern.Part::path)
+                        .toList());
     }
 
     private boolean isCovered(Candidate candidate) {

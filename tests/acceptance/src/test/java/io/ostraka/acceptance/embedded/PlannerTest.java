@@ -131,6 +131,8 @@ class PlannerTest {
             {'o.p': 1} | {$set: {'o.y': 1}}, {$match: {'o.p': 7}} | 2
             {a: 1} | {$unionWith: 'c'}, {$match: {a: 7}} | 4
             {a: 1} | {$setWindowFields: {sortBy: {a: 1}, output: {r: {$rank: {}}}}}, {$limit: 3} | 6
+            {g: 1, a: -1} | {$match: {g: {$in: [0, 1, 2]}}}, {$sort: {a: -1}}, {$limit: 2} | 7
+            {a: 1, e: 1} | {$match: {a: {$lt: 300}}}, {$sort: {e: -1}}, {$limit: 5} | 306
             {a: 1} | {$unwind: '$tags'}, {$sort: {a: -1}}, {$limit: 4} | 8
             {a: 1} | {$unwind: '$tags'}, {$set: {z: 1}}, {$unwind: '$items'}, {$sort: {a: -1}}, {$limit: 4} | 8
             {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$unwind: '$tags'}, {$unwind: '$j'}, {$sort: {a: -1}}, {$limit: 4} | 20
