@@ -1,5 +1,6 @@
 package io.ostraka.query.expression;
 
+import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.Views;
 import io.ostraka.query.run.OperatorMemory;
@@ -145,7 +146,7 @@ sealed class EvaluationMemory implements AutoCloseable permits Evaluation {
         long bytes = elements * perElement + 2 * characters;
         for (int i = 0; i < arguments.length && perElement > 0; i++) {
             if (arguments[i] instanceof EncodedValue view) {
-                bytes += view.partsHeapBytes() + perElement * view.size();
+                bytes += Decoding.announce(view.partsHeapBytes()) + perElement * view.size();
             }
         }
         holdTotal(held + bytes);

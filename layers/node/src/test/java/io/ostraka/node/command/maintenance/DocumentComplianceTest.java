@@ -38,7 +38,7 @@ class DocumentComplianceTest {
 
     @Test
     void aMemoryShortageIsNotReportedAsAnInvalidDocument() {
-        BsonDocument options = BsonDocument.parse("{validator: {$expr: {$gt: [{$sum: '$a'}, 0]}}}");
+        BsonDocument options = BsonDocument.parse("{validator: {$expr: {$gt: [{$reverseArray: '$a'}, 0]}}}");
         DocumentCompliance compliance = new DocumentCompliance(
                 new VirtualCollection(1, new Namespace("d", "c"), options),
                 new RunContext(0, new BsonTimestamp(), () -> {}, new Random(1), QueryLimits.DEFAULT),
