@@ -77,8 +77,10 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.types.ObjectId;
 
 /** A router: serves clients on the acceptors it is given until it is closed. */
 public final class Router implements AutoCloseable {
@@ -305,8 +307,9 @@ public final class Router implements AutoCloseable {
                 sections());
     }
 
-    /** Tells the router where the config servers are now, as {@code set/host:port,host:port}. */
-    public void useConfigServers(String connectionString) {
+    /** Tells the router where the config servers are now, as {@code set/host:port,host:port}, and which cluster ID they must have. */
+    public void useConfigServers(String connectionString, Optional<ObjectId> clusterId) {
+        clusterId.map(BsonObjectId::new).ifPresent(services.config()::expect);
         services.config().set().moveTo(connectionString);
     }
 

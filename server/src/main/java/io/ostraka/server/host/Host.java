@@ -51,6 +51,11 @@ public final class Host implements AutoCloseable {
     private static final Duration KEPT_DATA_INTERVAL = Duration.ofSeconds(3);
     private static final long RESTART_CHECK_MILLIS = 6_000;
 
+    private static final String OTHER_CLUSTER =
+            "The config servers at the addresses that this host knows belong to another cluster. Start its own, or start this host with an empty directory.";
+    private static final String INIT_UNFINISHED =
+            "The creation of this cluster has not finished. If it was interrupted, repeat 'ostraka init' on this host.";
+
     /** What a client may run on a host that has no cluster. */
     private static final Set<String> WITHOUT_CLUSTER = Set.of(
             "buildInfo",
@@ -71,6 +76,7 @@ public final class Host implements AutoCloseable {
     private final ServerGroup servers;
     private final Peers peers;
     private final KeptData kept;
+    private final HostRoom room;
     private final ClusterInit init = new ClusterInit(this);
     private final HostReporter reporter;
     private final TaskRunner runner;
@@ -88,6 +94,7 @@ public final class Host implements AutoCloseable {
         servers = new ServerGroup(StorageResources.openForHost(settings.storage(), settings.directory()));
         peers = new Peers(settings.process());
         kept = new KeptData(settings.directory(), peers);
+        room = new HostRoom(settings);
         reporter = new HostReporter(this);
         runner = new TaskRunner(settings.clock());
         tasks = runner.newScope();
@@ -132,11 +139,20 @@ public final class Host implements AutoCloseable {
                 throw ErrorCode.NOT_YET_INITIALIZED.because(
                         "This host has not joined a cluster. Run 'ostraka init' to create one, or see the host's log.");
             }
+            if (reporter.hasMetOtherCluster() && !WITHOUT_CLUSTER.contains(command)) {
+                throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because("%s", OTHER_CLUSTER);
+            }
             return execution.get();
         });
+        guideRouter();
+        if (directory.file().initializing()) {
+            LogEvent.log(LOG.atWarn(), 20_012_507, "{reason}", INIT_UNFINISHED);
+        }
         router.router().health().add(this::problem);
         router.router().health().setRestartCheck(this::whyNotRestartable);
         startStoredMembers();
+        room.measure();
+        tasks.task("host-room").onPlatformThread().every(Duration.ofSeconds(1), _ -> room.measure());
         reporting.start(Trigger.NOW, reporter);
         tasks.task("kept-data").onPlatformThread().start(Trigger.NOW, operation -> {
             try {
@@ -258,20 +274,21 @@ public final class Host implements AutoCloseable {
                 settings.zones(),
                 settings.shards(),
                 members.values().stream().map(HostedMember::report).toList(),
-                kept.list());
+                kept.list(),
+                room.spareBytes(),
+                room.takenAddresses());
     }
 
     /** Stores the cluster and the new members before any of them starts. */
     void obey(HostOrders orders) {
         boolean joins = directory.file().cluster() == null;
-        servers.routers().getFirst().router().useConfigServers(orders.configServers());
+
         directory.update(file -> {
             if (file.cluster() != null && !file.cluster().equals(orders.cluster())) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "The config servers at %s belong to another cluster.", orders.configServers());
             }
-            HostFile next =
-                    file.inCluster(orders.cluster(), file.initializing(), orders.configServers(), orders.hosts());
+            HostFile next = file.following(orders);
             for (HostOrders.Order order : orders.sets()) {
                 String address = order.address();
                 if (address != null && next.member(order.set()).isEmpty()) {
@@ -280,6 +297,7 @@ public final class Host implements AutoCloseable {
             }
             return next;
         });
+        guideRouter();
         if (joins) {
             LogEvent.log(
                     LOG.atInfo(),
@@ -290,7 +308,22 @@ public final class Host implements AutoCloseable {
         startStoredMembers();
     }
 
+    private void guideRouter() {
+        HostFile file = directory.file();
+        Optional.ofNullable(file.configServers())
+                .ifPresent(config -> servers.routers()
+                        .getFirst()
+                        .router()
+                        .useConfigServers(config, Optional.ofNullable(file.catalogId())));
+    }
+
     private Optional<Health.Problem> problem() {
+        if (reporter.hasMetOtherCluster()) {
+            return Optional.of(Health.Problem.notReady("otherCluster", OTHER_CLUSTER));
+        }
+        if (directory.file().initializing()) {
+            return Optional.of(Health.Problem.notReady("initUnfinished", INIT_UNFINISHED));
+        }
         if (reporter.isRemoved()) {
             return Optional.of(
                     Health.Problem.notReady("hostRemoved", "This host was removed from its cluster. Stop it."));
@@ -368,6 +401,10 @@ public final class Host implements AutoCloseable {
 
     Peers peers() {
         return peers;
+    }
+
+    HostRoom room() {
+        return room;
     }
 
     KeptData kept() {

@@ -1,9 +1,11 @@
 package io.ostraka.server.host;
 
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.sharding.hosts.HostOrders;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
+import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -11,6 +13,7 @@ import org.jspecify.annotations.Nullable;
  * What a host stores about itself. It starts from this alone.
  *
  * @param cluster null until the host has joined a cluster or created one
+ * @param catalogId as in the orders; null until the first
  * @param initializing whether an {@code ostraka init} on this host has begun and not finished
  * @param hosts the addresses of the cluster's hosts
  */
@@ -18,6 +21,7 @@ import org.jspecify.annotations.Nullable;
 public record HostFile(
         String address,
         @Nullable String cluster,
+        @Nullable ObjectId catalogId,
         boolean initializing,
         @Nullable String configServers,
         List<String> hosts,
@@ -34,17 +38,29 @@ public record HostFile(
     }
 
     static HostFile empty(String address) {
-        return new HostFile(address, null, false, null, List.of(), List.of());
+        return new HostFile(address, null, null, false, null, List.of(), List.of());
     }
 
     HostFile inCluster(String id, boolean unfinished, String config, List<String> others) {
-        return new HostFile(address, id, unfinished, config, others, members);
+        return new HostFile(address, id, catalogId, unfinished, config, others, members);
+    }
+
+    HostFile following(HostOrders orders) {
+        return new HostFile(
+                address,
+                orders.cluster(),
+                orders.catalogId(),
+                initializing,
+                orders.configServers(),
+                orders.hosts(),
+                members);
     }
 
     HostFile with(Member member) {
         return new HostFile(
                 address,
                 cluster,
+                catalogId,
                 initializing,
                 configServers,
                 hosts,
@@ -56,6 +72,7 @@ public record HostFile(
         return new HostFile(
                 address,
                 cluster,
+                catalogId,
                 initializing,
                 configServers,
                 hosts,

@@ -47,6 +47,7 @@ final class HostReporter implements Task.Step {
     private final Clock clock;
     private volatile @Nullable Received received;
     private volatile boolean removed;
+    private volatile boolean otherCluster;
     private String obstacle = "";
     private @Nullable String configServers;
     private int asked;
@@ -64,6 +65,10 @@ final class HostReporter implements Task.Step {
                 .map(Received::orders);
     }
 
+    boolean hasMetOtherCluster() {
+        return otherCluster;
+    }
+
     boolean isRemoved() {
         return removed;
     }
@@ -79,14 +84,16 @@ final class HostReporter implements Task.Step {
             host.obey(orders);
             received = new Received(orders, valid);
             removed = orders.removed();
+            otherCluster = false;
             configServers = null;
             obstacle = "";
             return Trigger.after(orders.changing() ? BUSY_INTERVAL : INTERVAL);
         } catch (CommandException e) {
             operation.checkAlive();
             String reason = String.valueOf(e.getMessage());
+            otherCluster |= e.code() == ErrorCode.SHARDING_STATE_NOT_INITIALIZED;
             if (!reason.equals(obstacle)) {
-                boolean rejected = e.code() == ErrorCode.ILLEGAL_OPERATION;
+                boolean rejected = otherCluster || e.code() == ErrorCode.ILLEGAL_OPERATION;
                 LogEvent.log(
                         rejected ? LOG.atError() : LOG.atInfo(),
                         20_012_505,

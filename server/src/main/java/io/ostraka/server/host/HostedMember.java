@@ -17,6 +17,7 @@ import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.replicaset.RaftFolder;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.process.MemberProcess;
+import io.ostraka.server.process.StartRefused;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostsState;
@@ -69,6 +70,7 @@ final class HostedMember {
     private volatile @Nullable Since<PrimaryView> view;
     private volatile @Nullable Since<String> blocker;
     private volatile int finishedStep;
+    private volatile long bytes;
     private int currentStep;
     private long backoffMillis;
     private long openedNanos;
@@ -137,6 +139,11 @@ final class HostedMember {
         }
         failedEntry = backoffMillis > 0 && MemberProcess.hasFailedEntry(folder);
         initiateIfOrdered(operation);
+        if (view != null) {
+            bytes = Directories.list(folder.resolve("db"), ".*").stream()
+                    .mapToLong(file -> file.toFile().length())
+                    .sum();
+        }
         return Trigger.after(INTERVAL);
     }
 
@@ -146,8 +153,18 @@ final class HostedMember {
             MemberProcess opened = host.open(host.directory().file().member(set).orElseThrow(), folder);
             process = opened;
             error = null;
+            host.room().noteListening(address);
             openedNanos = clock.nanos();
             opened.member().set().group().watch(viewer::wake);
+        } catch (StartRefused e) {
+            if (e.isPortInUse()) {
+                host.room().noteTaken(address);
+            }
+            fail(
+                    e.isPortInUse()
+                            ? new StartRefused(
+                                    "Cannot listen on " + address + ". Stop the process that uses this port.")
+                            : e);
         } catch (IOException | RuntimeException e) {
             fail(e);
         }
@@ -349,6 +366,7 @@ final class HostedMember {
                         ? null
                         : new HostReport.Leading(
                                 latest.value(),
+                                bytes,
                                 finishedStep,
                                 // A new member needs a moment to start.
                                 blocked == null || millisSince(blocked.nanos()) < HostsState.AWAY_MILLIS

@@ -69,7 +69,7 @@ public record HostOptions(String address, List<String> join, String locality, Li
     /** Checks the address of a host, and adds the default port. */
     public static String address(String source, String text) {
         String address = HostAddresses.withDefaultPort(text).toLowerCase(Locale.ROOT);
-        if (!address.matches("[^/\\s]+:\\d{1,5}") || !HostAddresses.isWellFormed(address)) {
+        if (!address.matches("[\\w.:%\\[\\]-]+:\\d{1,5}") || !HostAddresses.isWellFormed(address)) {
             throw new OptionError(source + " takes addresses as HOST or HOST:PORT, not '" + text + "'.");
         }
         return address;

@@ -212,7 +212,7 @@ public final class MemberProcess implements AutoCloseable {
                     member,
                     client.join(),
                     settings.kind == Kind.CONFIG && process.security().authorization(),
-                    process.host().isPresent());
+                    process.host().map(ProcessSettings.OnHost::cluster));
             users.start();
             cluster = clusterRole(process, guard);
             if (settings.kind == Kind.CONFIG) {

@@ -2,6 +2,7 @@ package io.ostraka.server.process;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
@@ -21,6 +22,7 @@ import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicLong;
@@ -47,15 +49,15 @@ final class UserPublisher {
     private final ClusterClient client;
     private final UserStore store;
     private final boolean enabled;
-    private final boolean onHost;
+    private final Optional<String> hostCluster;
     private final AtomicLong changedAt = new AtomicLong();
 
     /** The time that each shard has stored, by its document in {@code config.shards}. */
     private final Map<BsonDocument, Long> acknowledged = new ConcurrentHashMap<>();
 
     /** Does nothing unless {@code enabled}, which is for config servers with access control. */
-    UserPublisher(Member member, ClusterClient client, boolean enabled, boolean onHost) {
-        this.onHost = onHost;
+    UserPublisher(Member member, ClusterClient client, boolean enabled, Optional<String> hostCluster) {
+        this.hostCluster = hostCluster;
         this.member = member;
         this.client = client;
         this.enabled = enabled;
@@ -105,9 +107,11 @@ final class UserPublisher {
     /** Whether the cluster has created or adopted a shard's replica set on its hosts. */
     private boolean isPlaced(BsonDocument shard) {
         BsonString name = new BsonString(ShardRow.of(shard).set());
-        return onHost
-                && store.read(reader -> reader.get(new Namespace("config", ManagedSet.COLLECTION), name)
-                        .isPresent());
+        return hostCluster.isPresent()
+                && store.read(reader -> reader.get(new Namespace("config", ManagedSet.COLLECTION), name))
+                        .map(stored -> Records.decode(ManagedSet.class, stored))
+                        .filter(set -> set.isLive() && set.cluster().equals(hostCluster.get()))
+                        .isPresent();
     }
 
     private boolean send(BsonDocument shard, long time) {

@@ -40,7 +40,8 @@ function rateTile(label, series, documents) {
 }
 
 function summaryTiles(cluster, traffic) {
-  const { shards, problems, movements } = cluster;
+  const { shards, problems, replicaSets = [] } = cluster;
+  const movements = [...cluster.movements, ...replicaSets.filter(({ move }) => move)];
   const members = allMembers(cluster);
   const total = sum(shards, load);
   const busiest = shards.toSorted((a, b) => load(b) - load(a))[0];

@@ -128,6 +128,17 @@ final class ClusterOverview {
             // theirs.
         }
         if (!Replies.list(listed, "hosts").isEmpty()) {
+            // One problem for a host says more than one for each of its members.
+            Set<String> explained = Replies.list(listed, "hosts").stream()
+                    .filter(host -> text(host, "state").equals("away"))
+                    .flatMap(host -> Replies.list(host, "members").stream())
+                    .map(member -> text(member, "address"))
+                    .collect(Collectors.toSet());
+            if (health.values().stream()
+                    .flatMap(set -> set.members().stream())
+                    .allMatch(member -> !member.containsKey("error") || explained.contains(member.getString("host")))) {
+                problems.removeIf(found -> found.getString("code").equals("memberDown"));
+            }
             List.of("hosts", "replicaSets", "survivesHostLoss")
                     .forEach(field -> reply.append(field, listed.get(field)));
             Replies.list(listed, "problems")

@@ -83,6 +83,11 @@ public final class ConfigServers {
         return reply;
     }
 
+    /** Binds this router to a cluster, unless a reply has already done so. */
+    public void expect(BsonValue id) {
+        clusterId.compareAndSet(null, id);
+    }
+
     /** Emptied config servers start a new cluster, in which every database is missing. */
     private void checkClusterId(BsonDocument reply) {
         BsonValue reported = reply.get("clusterId");

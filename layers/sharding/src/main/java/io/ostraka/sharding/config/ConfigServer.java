@@ -181,7 +181,8 @@ public final class ConfigServer implements AutoCloseable {
                 parts.clock(),
                 parts.ids());
         foreign = new ForeignShards(services);
-        hosts = new HostService(services, parts.hostCluster(), parts.address(), parts.connectionString());
+        hosts = new HostService(
+                services, parts.hostCluster(), parts.address(), this::clusterId, parts.connectionString());
         zones = new Zones(parts.store(), services.splits());
         ShardSizes sizes = new ShardSizes(catalog, shards, parts.clock(), this::execute);
         moves = new ChunkMigrations(

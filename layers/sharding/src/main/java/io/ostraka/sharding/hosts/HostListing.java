@@ -5,6 +5,7 @@ import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.hosts.HostsState.Host;
 import io.ostraka.sharding.hosts.ManagedSet.State;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -29,7 +30,10 @@ public final class HostListing {
     public HostListing(HostsState state, Map<String, String> rejections) {
         this.state = state;
         this.rejections = rejections;
-        sets = state.sets().stream().filter(ManagedSet::isLive).toList();
+        sets = state.sets().stream()
+                .filter(ManagedSet::isLive)
+                .sorted(Comparator.comparing(ManagedSet::name))
+                .toList();
         loads = new HostLoads(state, sets);
     }
 
@@ -91,6 +95,13 @@ public final class HostListing {
                     String.join(" ", blockers(row)),
                     ADD_HOST);
         }
+        if (host.isUp() && !host.hasRoomFor(0)) {
+            problem(
+                    "hostDiskFull",
+                    "The disk of " + row.address() + " is full",
+                    "It gets no new members. See docs/runbooks/full-disk.md.",
+                    LIST);
+        }
         for (HostReport.Local member : host.members()) {
             if (host.isUp() && member.error() != null) {
                 problem(
@@ -144,6 +155,18 @@ public final class HostListing {
                 .append("caughtUpVoters", view.map(PrimaryView::caughtUp).orElse(0));
         Optional.ofNullable(set.home()).ifPresent(home -> described.append("home", home));
         view.ifPresent(found -> described.append("primary", found.primary()));
+        if (view.isEmpty()
+                && set.state() == State.ACTIVE
+                && set.members().stream()
+                        .allMatch(member ->
+                                state.hostOf(member).filter(Host::isUp).isPresent()
+                                        && state.local(set, member).isEmpty())) {
+            problem(
+                    "replicaSetLost",
+                    "No host has the data of " + set.name(),
+                    "The cluster does not recreate it. Start its hosts on their original directories, or restore a backup. See docs/runbooks/rejoin.md.",
+                    LIST);
+        }
         Optional<String> blocker = state.leading(set).map(HostReport.Leading::blocker);
         ManagedSet.Step step = set.step();
         if (step != null) {

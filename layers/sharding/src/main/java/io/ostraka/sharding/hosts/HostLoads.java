@@ -28,6 +28,7 @@ final class HostLoads {
         this.state = state;
         for (Host host : state.hosts()) {
 
+            host.takenAddresses().forEach(this::use);
             for (HostReport.Local member : host.members()) {
                 use(member.address());
                 if (state.isReceiving(member)) {
@@ -126,6 +127,8 @@ final class HostLoads {
                 .collect(Collectors.toSet());
         return state.hosts().stream()
                 .filter(host -> host.isUp() && host.isActive() && state.isInZone(set, host) && hasFreePort(host))
+                .filter(host -> host.hasRoomFor(
+                        state.leading(set).map(HostReport.Leading::bytes).orElse(0L)))
                 .filter(host -> !holders.contains(host.address())
                         && host.members().stream()
                                 .noneMatch(member -> member.set().equals(set.name())))

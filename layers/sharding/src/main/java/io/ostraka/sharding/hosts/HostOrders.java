@@ -6,12 +6,14 @@ import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
+import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
  * The config server primary's reply to a {@link HostReport}.
  *
+ * @param catalogId the ID in {@code config.version}, by which a router recognizes its config servers
  * @param hosts the addresses of all hosts, through which one that was away finds the config servers
  * @param removed whether {@code removeHost} has completed for this host
  * @param sets the replica sets of which the host has data or must run a member
@@ -19,7 +21,13 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public record HostOrders(
-        String cluster, String configServers, List<String> hosts, boolean removed, List<Order> sets, boolean changing) {
+        String cluster,
+        ObjectId catalogId,
+        String configServers,
+        List<String> hosts,
+        boolean removed,
+        List<Order> sets,
+        boolean changing) {
     /**
      * The orders for one replica set.
      *
@@ -42,7 +50,7 @@ public record HostOrders(
     }
 
     /** Returns the orders for the sender of a report. It gets at most one new member at a time, the most urgent first. */
-    public static HostOrders to(HostReport report, HostsState state, String configServers) {
+    public static HostOrders to(HostReport report, HostsState state, ObjectId catalogId, String configServers) {
         HostRow host = state.host(report.address()).row();
         boolean receiving = report.members().stream().anyMatch(state::isReceiving);
         List<Order> orders = new ArrayList<>();
@@ -77,6 +85,7 @@ public record HostOrders(
         }
         return new HostOrders(
                 host.cluster(),
+                catalogId,
                 configServers,
                 state.hosts().stream()
                         .filter(other -> !other.isRemoved())

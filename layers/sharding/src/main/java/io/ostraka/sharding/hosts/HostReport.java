@@ -12,6 +12,8 @@ import org.jspecify.annotations.Nullable;
  *
  * @param cluster null until the host has joined
  * @param kept the data of former members that the host has not deleted
+ * @param spareBytes the free disk space above the reserve
+ * @param takenAddresses those on which a member could recently not listen
  */
 @NullMarked
 public record HostReport(
@@ -23,7 +25,9 @@ public record HostReport(
         List<String> zones,
         int shards,
         List<Local> members,
-        List<Kept> kept) {
+        List<Kept> kept,
+        long spareBytes,
+        List<String> takenAddresses) {
     public static final String COMMAND = "_configsvrHostReport";
 
     /** The internal command with which a host's router returns its {@link Identity}. */
@@ -72,11 +76,16 @@ public record HostReport(
     /**
      * What a primary knows.
      *
+     * @param bytes the size of its files, which a copy needs
      * @param finishedStep the number of the last step that it has completed
      * @param blocker why the current step makes no progress
      */
     public record Leading(
-            PrimaryView view, int finishedStep, @Nullable String blocker, long blockedMillis) {}
+            PrimaryView view,
+            long bytes,
+            int finishedStep,
+            @Nullable String blocker,
+            long blockedMillis) {}
 
     /** The directory of a former member, and why it is still there. */
     public record Kept(String set, String directory, String reason) {}

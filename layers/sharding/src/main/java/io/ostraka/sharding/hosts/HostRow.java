@@ -1,5 +1,6 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.wire.transport.HostAddresses;
 import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.codecs.pojo.annotations.BsonId;
@@ -49,9 +50,14 @@ public record HostRow(
         return Integer.parseInt(address.substring(address.lastIndexOf(':') + 1));
     }
 
+    /** Whether an address is one of this host's {@link #memberAddresses}. */
+    public boolean holds(String member) {
+        int offset = port(member) - port(address);
+        return offset > 0 && offset <= MAX_MEMBERS && HostAddresses.host(member).equals(HostAddresses.host(address));
+    }
+
     /** Whether another host on the same machine would use one of this host's ports. */
     public boolean overlaps(String other) {
-        return memberAddresses(address).contains(other)
-                || memberAddresses(other).contains(address);
+        return holds(other) || memberAddresses(other).contains(address);
     }
 }

@@ -46,6 +46,14 @@ public final class HostsState {
             return row.state() == HostRow.State.REMOVED;
         }
 
+        boolean hasRoomFor(long bytes) {
+            return report != null && report.spareBytes() > bytes;
+        }
+
+        List<String> takenAddresses() {
+            return report == null ? List.of() : report.takenAddresses();
+        }
+
         List<HostReport.Local> members() {
             return report == null ? List.of() : report.members();
         }
@@ -143,6 +151,12 @@ public final class HostsState {
                 .map(Host::report)
                 .flatMap(report -> report.member(set.name()))
                 .filter(found -> found.address().equals(member));
+    }
+
+    boolean isTaken(String member) {
+        return hostOf(member)
+                .filter(host -> host.takenAddresses().contains(member))
+                .isPresent();
     }
 
     /** Whether a host names every zone of a replica set that any host names. */

@@ -4,6 +4,7 @@ import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.hosts.ManagedSet.Reason;
 import io.ostraka.sharding.hosts.ManagedSet.State;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -68,6 +69,9 @@ record StepProgress(HostsState state) {
 
     /** Whether a replica set that is not a shard yet, and so has no data, cannot become one. */
     private boolean isLostWhileEmpty(ManagedSet set) {
+        if (set.state() == State.NEW && set.members().stream().anyMatch(state::isTaken)) {
+            return true;
+        }
         if (set.state() == State.NEW
                 && set.members().stream()
                         .flatMap(member -> state.hostOf(member).stream())
@@ -102,19 +106,24 @@ record StepProgress(HostsState state) {
         String added = change.add();
         String removed = change.remove();
         if (added != null && !primary.view().isCaughtUp(added)) {
-            boolean failed = state.awayMillis(set, added) >= patience() || primary.blockedMillis() >= patience();
+            boolean failed = state.hostOf(added)
+                            .filter(host -> host.isUp() && !host.hasRoomFor(0))
+                            .isPresent()
+                    || state.awayMillis(set, added) >= patience()
+                    || primary.blockedMillis() >= patience();
             boolean needless = step.reason() == Reason.REPAIR
                     && removed != null
                     && primary.view().member(removed).isPresent()
                     && state.awayMillis(set, removed) < HostsState.AWAY_MILLIS;
-            boolean unsuitable = state.hostOf(added)
-                    .filter(host -> host.isActive() && state.isInZone(set, host))
-                    .isEmpty();
+            boolean unsuitable = state.isTaken(added)
+                    || state.hostOf(added)
+                            .filter(host -> host.isActive() && state.isInZone(set, host))
+                            .isEmpty();
             // A move for balance must not delay a repair.
             boolean outranked = step.reason().compareTo(Reason.LOCALITY) >= 0
                     && set.members().stream().anyMatch(member -> !member.equals(added) && state.isOverdue(set, member));
             if (failed || needless || unsuitable || outranked) {
-                return set.withStep(Reason.CANCELLED, new MemberChange(null, null, added, change.minVoters()))
+                return set.withStep(Reason.CANCELLED, removal(set, added, change))
                         .avoiding(
                                 failed
                                         ? state.hostOf(added)
@@ -133,9 +142,20 @@ record StepProgress(HostsState state) {
                         .filter(member -> state.isOverdue(set, member)
                                 || !state.hostOf(member).orElseThrow().isActive())
                         .findFirst()
-                        .map(lost ->
-                                set.withStep(Reason.SURPLUS, new MemberChange(null, null, lost, change.minVoters())))
+                        .map(lost -> set.withStep(Reason.SURPLUS, removal(set, lost, change)))
                         .orElse(set);
+    }
+
+    /** The step that this replaces may have moved the higher priority to the member that now goes. */
+    private MemberChange removal(ManagedSet set, String member, MemberChange replaced) {
+        String preferred = set.members().stream()
+                .filter(other -> !set.config()
+                        && !other.equals(member)
+                        && state.hostOf(other).isPresent())
+                .min(Comparator.comparing(
+                        other -> !state.hostOf(other).orElseThrow().address().equals(set.home())))
+                .orElse(null);
+        return new MemberChange(null, preferred, member, replaced.minVoters());
     }
 
     /** A new member gets time to start, however soon an operator wants lost ones replaced. */

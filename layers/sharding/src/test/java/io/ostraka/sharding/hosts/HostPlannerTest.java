@@ -98,6 +98,36 @@ class HostPlannerTest {
     }
 
     @Test
+    void aRepairLeavesAFullDiskAndATakenPort() {
+        start(3).getLast().running = false;
+        Machine small = cluster.add("", List.of(), 0);
+        small.spareBytes = SimulatedHosts.COPY_BYTES;
+        cluster.run(2 * REPLACEMENT);
+        assertThat(small.copies).isEmpty();
+
+        small.spareBytes++;
+        cluster.run(1);
+        assertThat(small.copies).isNotEmpty();
+        small.spareBytes = 0;
+        Machine other = cluster.add("", List.of(), 0);
+        cluster.run(1);
+        other.taken = HostRow.memberAddresses(other.row.address()).subList(0, 1);
+        cluster.settle();
+        assertThat(small.copies).isEmpty();
+        assertThat(voters()).containsExactly(3);
+        assertThat(problems()).contains("hostDiskFull");
+    }
+
+    @Test
+    void aShardWithoutAnyCopyIsReportedAndNotRecreated() {
+        Machine wiped = start(2).getLast();
+        wiped.wipe();
+        cluster.settle();
+        assertThat(wiped.copies).isEmpty();
+        assertThat(problems()).contains("replicaSetLost");
+    }
+
+    @Test
     void nothingIsRebuiltWhileOverAThirdOfTheHostsAreAway() {
         List<Machine> machines = start(8);
         int steps = cluster.steps();

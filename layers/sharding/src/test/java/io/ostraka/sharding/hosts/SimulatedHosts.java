@@ -15,6 +15,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import org.bson.types.ObjectId;
 
 /**
  * A model of hosts and Raft groups around the real planner, orders and member changes. One tick is five seconds, and a copy takes
@@ -22,6 +23,7 @@ import java.util.TreeSet;
  */
 final class SimulatedHosts {
     static final int REPLACE_AFTER_TICKS = 12;
+    static final long COPY_BYTES = 1_000;
     private static final long TICK_MILLIS = HostsState.AWAY_MILLIS;
     private static final String CLUSTER = "cluster";
 
@@ -29,6 +31,8 @@ final class SimulatedHosts {
     final class Machine {
         HostRow row;
         boolean running = true;
+        long spareBytes = Long.MAX_VALUE;
+        List<String> taken = List.of();
 
         /** Cut off from the config servers only. */
         boolean muted;
@@ -105,7 +109,10 @@ final class SimulatedHosts {
     private Optional<Copy> running(String set, String member) {
         Machine machine = machineOf(member);
         return Optional.ofNullable(machine.copies.get(set))
-                .filter(copy -> machine.running && !copy.failedEntry && copy.address.equals(member));
+                .filter(copy -> machine.running
+                        && !machine.taken.contains(member)
+                        && !copy.failedEntry
+                        && copy.address.equals(member));
     }
 
     List<String> working(String set) {
@@ -195,8 +202,9 @@ final class SimulatedHosts {
                 machine.row = machine.row.with(HostRow.State.REMOVED);
             }
         }
-        reporting.forEach(machine ->
-                HostOrders.to(machine.report, state, "").sets().forEach(order -> obey(machine, order, state)));
+        reporting.forEach(machine -> HostOrders.to(machine.report, state, new ObjectId(), "")
+                .sets()
+                .forEach(order -> obey(machine, order, state)));
     }
 
     private void replicate(String set, Group group) {
@@ -228,7 +236,9 @@ final class SimulatedHosts {
                     0,
                     copy.failedEntry ? "failed" : null,
                     copy.failedEntry,
-                    leads ? new HostReport.Leading(view(set), groups.get(set).finishedStep, null, 0) : null));
+                    leads
+                            ? new HostReport.Leading(view(set), COPY_BYTES, groups.get(set).finishedStep, null, 0)
+                            : null));
         });
         HostRow row = machine.row;
         return new HostReport(
@@ -240,7 +250,9 @@ final class SimulatedHosts {
                 row.zones(),
                 row.shards(),
                 members,
-                List.of());
+                List.of(),
+                machine.spareBytes,
+                machine.taken);
     }
 
     HostsState state() {

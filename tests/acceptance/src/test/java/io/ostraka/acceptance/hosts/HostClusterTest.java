@@ -3,6 +3,7 @@ package io.ostraka.acceptance.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -106,6 +107,31 @@ class HostClusterTest {
             assertThatThrownBy(() ->
                             Host.start(hosts.settings(1, hosts.directory(0).resolve("members/config"), 0)))
                     .hasMessageContaining("data of a mongod");
+        }
+    }
+
+    @Test
+    @Tag("long")
+    void aHostDoesNotServeAnotherClusterAtTheAddressOfItsOwn() throws IOException {
+        try (HostGroup hosts = new HostGroup(directory, 2)) {
+            hosts.start(0, 1);
+            hosts.start(1, 0);
+            hosts.init(0);
+            hosts.stop(0, 1);
+            Directories.delete(hosts.directory(0));
+            hosts.start(0, 1);
+            hosts.init(0);
+            Host stranger = hosts.start(1, 0);
+            try (MongoClient client = MongoClients.create(hosts.uri(1))) {
+                assertThatThrownBy(() -> things(client).insertOne(new Document()))
+                        .isInstanceOf(MongoException.class);
+            }
+            Awaiting.await(() -> stranger.monitored()
+                    .getFirst()
+                    .health()
+                    .whyNotReady()
+                    .orElse("")
+                    .contains("another cluster"));
         }
     }
 

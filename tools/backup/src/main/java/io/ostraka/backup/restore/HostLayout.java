@@ -100,7 +100,7 @@ final class HostLayout {
                 Durable.syncParent(Files.move(staging.resolve(member.set()), target));
             }
             HostDirectory.createRestored(
-                    root, new HostFile(host, cluster, false, config.set() + "/" + config.address(), hosts, own));
+                    root, new HostFile(host, cluster, null, false, config.set() + "/" + config.address(), hosts, own));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.hosts;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
@@ -148,8 +149,16 @@ final class HostRegistry {
                         .orElseGet(() -> new HostsState.Host(host, null, millisSince(startedNanos), false)))
                 .toList();
         Map<String, List<String>> shards = new HashMap<>();
-        services.catalog().shards().forEach(shard -> shards.put(shard.set(), List.copyOf(shard.zones())));
+        services.catalog().shards().stream()
+                .filter(shard -> !isTakenOver(shard))
+                .forEach(shard -> shards.put(shard.set(), List.copyOf(shard.zones())));
         return new HostsState(cluster, all, sets, shards, services.settings().hostReplacementSeconds() * 1_000);
+    }
+
+    /** Whether an operator has rejoined a placed shard from a copy elsewhere. It is then left alone, as if it was added by hand. */
+    private boolean isTakenOver(ShardRow shard) {
+        return sets.stream().anyMatch(set -> set.name().equals(shard.set()))
+                && hosts.stream().noneMatch(host -> shard.hosts().stream().anyMatch(host::holds));
     }
 
     /** Returns a state that shows all stored changes, but maybe not the latest reports. A hundred hosts can share it. */

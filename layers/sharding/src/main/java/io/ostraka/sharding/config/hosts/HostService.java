@@ -39,6 +39,7 @@ import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.bson.Document;
+import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -56,6 +57,7 @@ public final class HostService {
 
     private final ConfigServices services;
     private final Supplier<String> connectionString;
+    private final Supplier<ObjectId> catalogId;
     private final String address;
     private final boolean onHost;
     private final HostRegistry registry;
@@ -64,7 +66,12 @@ public final class HostService {
 
     /** {@code cluster} is the ID that this config server's own host has stored. A {@code mongod} has none, and places nothing. */
     public HostService(
-            ConfigServices services, Optional<String> cluster, String address, Supplier<String> connectionString) {
+            ConfigServices services,
+            Optional<String> cluster,
+            String address,
+            Supplier<ObjectId> catalogId,
+            Supplier<String> connectionString) {
+        this.catalogId = catalogId;
         this.services = services;
         this.address = address;
         this.connectionString = connectionString;
@@ -180,11 +187,14 @@ public final class HostService {
 
     private BsonDocument report(HostReport report, Operation operation) {
         services.store().checkPresent();
-        if (!onHost || (report.cluster() != null && !report.cluster().equals(registry.cluster()))) {
+        if (!onHost) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    onHost
-                            ? "Host %s belongs to another cluster than these config servers. To join them, it must start with an empty directory."
-                            : "Host %s cannot report to a config server primary that was not started by 'ostraka start'.",
+                    "Host %s cannot report to a config server primary that was not started by 'ostraka start'.",
+                    report.address());
+        }
+        if (report.cluster() != null && !report.cluster().equals(registry.cluster())) {
+            throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
+                    "Host %s belongs to another cluster than these config servers. To join them, it must start with an empty directory.",
                     report.address());
         }
         Optional<HostRow> known = registry.host(report.address());
@@ -197,7 +207,7 @@ public final class HostService {
             registry.change(operation, _ -> admit(report, joins));
         }
         registry.record(report);
-        return Records.encode(HostOrders.to(report, registry.recentState(), connectionString.get()));
+        return Records.encode(HostOrders.to(report, registry.recentState(), catalogId.get(), connectionString.get()));
     }
 
     /** An emptied host takes the place of its former self, also in a removal that has not completed. */
