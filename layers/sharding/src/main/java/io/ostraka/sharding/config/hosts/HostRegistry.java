@@ -2,6 +2,7 @@ package io.ostraka.sharding.config.hosts;
 
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replicaset.MemberState;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -157,8 +158,13 @@ final class HostRegistry {
 
     /** Whether an operator has rejoined a placed shard from a copy elsewhere. It is then left alone, as if it was added by hand. */
     private boolean isTakenOver(ShardRow shard) {
+        // Hidden members are not among a shard's hosts, so the hosts must have reported that they run none.
         return sets.stream().anyMatch(set -> set.name().equals(shard.set()))
-                && hosts.stream().noneMatch(host -> shard.hosts().stream().anyMatch(host::holds));
+                && hosts.stream().noneMatch(host -> shard.hosts().stream().anyMatch(host::holds))
+                && hasHeardEnough()
+                && reports.values().stream()
+                        .flatMap(heard -> heard.report().members().stream())
+                        .noneMatch(member -> member.set().equals(shard.set()) && member.state() != MemberState.REMOVED);
     }
 
     /** Returns a state that shows all stored changes, but maybe not the latest reports. A hundred hosts can share it. */
