@@ -461,6 +461,11 @@ public final class ReplicaSet {
                 && !superseded.isSuperseded();
     }
 
+    /** Whether this member has applied nothing, as before the end of its initial sync. */
+    public boolean hasNoData() {
+        return parts.data().state().applied().index() == 0;
+    }
+
     /** Whether this member leads its own data, and was started for a replica set that has no configuration yet. */
     boolean isUnconfiguredPrimary() {
         return parts.opening().waits() && group.isAlone() && known().isEmpty();

@@ -72,6 +72,7 @@ final class HostedMember {
     private volatile int finishedStep;
     private volatile long bytes;
     private int currentStep;
+    private boolean unsynced;
     private long backoffMillis;
     private long openedNanos;
     private long reopenNanos;
@@ -127,6 +128,7 @@ final class HostedMember {
             fail(current.failure().orElseThrow());
             close();
         }
+        running().ifPresent(found -> unsynced = found.member().set().hasNoData());
         if (retireIfRemoved(operation)) {
             tasks.end();
             return Trigger.DONE;
@@ -139,7 +141,7 @@ final class HostedMember {
         }
         failedEntry = backoffMillis > 0 && MemberProcess.hasFailedEntry(folder);
         initiateIfOrdered(operation);
-        if (view != null) {
+        if (process != null) {
             bytes = Directories.list(folder.resolve("db"), ".*").stream()
                     .mapToLong(file -> file.toFile().length())
                     .sum();
@@ -294,8 +296,8 @@ final class HostedMember {
         }
         close();
         if (Files.exists(folder)) {
-            boolean worthless = (empty || Directories.list(folder, ".*").isEmpty())
-                    && !RaftFolder.hasLog(folder)
+            // The part of a cancelled copy can be what fills the disk.
+            boolean worthless = (unsynced || Directories.list(folder, ".*").isEmpty())
                     && Directories.list(folder, "ostraka\\.(damaged|diverged).*")
                             .isEmpty();
             host.kept()

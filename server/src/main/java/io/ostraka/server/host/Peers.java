@@ -19,6 +19,7 @@ import io.ostraka.wire.transport.Sockets;
 import java.util.Collection;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -43,6 +44,9 @@ final class Peers implements AutoCloseable {
 
     private final ClusterClient client;
     private volatile String lastPrimary = "";
+
+    /** The last primary that belonged to another cluster. Any other one is tried first. */
+    private volatile String foreignPrimary = "";
 
     Peers(ProcessSettings process) {
         client = new ClusterClient(new ClusterClient.Parts(
@@ -89,23 +93,35 @@ final class Peers implements AutoCloseable {
         String primary = members.contains(lastPrimary) ? lastPrimary : findPrimary(members, operation);
         lastPrimary = "";
         long timeout = report.cluster() == null ? REPORT_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
-        HostOrders orders = Records.decode(HostOrders.class, call(client, primary, command, timeout, operation));
-        lastPrimary = primary;
-        return orders;
+        try {
+            HostOrders orders = Records.decode(HostOrders.class, call(client, primary, command, timeout, operation));
+            lastPrimary = primary;
+            return orders;
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.SHARDING_STATE_NOT_INITIALIZED) {
+                foreignPrimary = primary;
+            }
+            throw e;
+        }
     }
 
     private String findPrimary(List<String> members, Operation operation) {
         CompletableFuture<String> found = new CompletableFuture<>();
+        AtomicReference<String> fallback = new AtomicReference<>("");
         CompletableFuture<?>[] probes = members.stream()
                 .map(member -> Async.run("host-request", () -> {
                     BsonDocument hello = call(
                             client, member, new BsonDocument("hello", new BsonInt32(1)), TIMEOUT_MILLIS, operation);
                     if (hello.containsKey("configsvr") && BsonBoolean.TRUE.equals(hello.get("isWritablePrimary"))) {
-                        found.complete(member);
+                        if (member.equals(foreignPrimary)) {
+                            fallback.set(member);
+                        } else {
+                            found.complete(member);
+                        }
                     }
                 }))
                 .toArray(CompletableFuture<?>[]::new);
-        var _ = CompletableFuture.allOf(probes).whenComplete((_, _) -> found.complete(""));
+        var _ = CompletableFuture.allOf(probes).whenComplete((_, _) -> found.complete(fallback.get()));
         String primary = operation.await(found);
         if (primary.isEmpty()) {
             throw ErrorCode.HOST_UNREACHABLE.because(

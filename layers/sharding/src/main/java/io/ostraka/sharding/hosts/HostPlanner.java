@@ -74,7 +74,7 @@ public final class HostPlanner {
                 - unrecorded;
         for (long i = 0; i < missing; i++) {
             present.stream()
-                    .filter(host -> loads.wantsHome(host) && loads.hasFreePort(host))
+                    .filter(host -> loads.wantsHome(host) && loads.hasFreePort(host) && host.hasRoomFor(0))
                     .min(Comparator.comparingDouble(loads::costOfHome))
                     .ifPresent(home -> {
                         ManagedSet set = new ManagedSet(

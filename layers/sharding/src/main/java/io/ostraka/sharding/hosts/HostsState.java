@@ -46,8 +46,9 @@ public final class HostsState {
             return row.state() == HostRow.State.REMOVED;
         }
 
+        /** Leaves a margin for the Raft log and for compaction. */
         boolean hasRoomFor(long bytes) {
-            return report != null && report.spareBytes() > bytes;
+            return report != null && report.spareBytes() > bytes + bytes / 4;
         }
 
         List<String> takenAddresses() {

@@ -105,7 +105,7 @@ class HostPlannerTest {
         cluster.run(2 * REPLACEMENT);
         assertThat(small.copies).isEmpty();
 
-        small.spareBytes++;
+        small.spareBytes *= 2;
         cluster.run(1);
         assertThat(small.copies).isNotEmpty();
         small.spareBytes = 0;
