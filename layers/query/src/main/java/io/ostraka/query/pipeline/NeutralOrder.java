@@ -136,9 +136,9 @@ public final class NeutralOrder {
 
     private static List<Stage> sortByKey(String key, List<SortPattern.Part> first, long limit) {
         return List.of(
-                parse("{$set: {%s: %s}}".formatted(KEY, key)),
+                parse("{$set: {" + KEY + ": " + key + "}}"),
                 new Stage.Sort(ascending(first, FieldPath.of(KEY)), limit),
-                parse("{$unset: '%s'}".formatted(KEY)));
+                parse("{$unset: '" + KEY + "'}"));
     }
 
     private static Stage parse(String stage) {
