@@ -56,7 +56,9 @@ class AuthorizationMatrixTest {
             "clusterManager enableSharding",
             "getFreeMonitoringStatus getDatabaseVersion",
             "clusterMonitor backup searchCoordinator",
-            "rejoinCluster commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
+            "listHosts",
+            "clusterManager clusterMonitor searchCoordinator",
+            "rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
             "clusterManager");
 
     @TempDir
