@@ -94,9 +94,14 @@ public final class Implication {
             case ValueTest.In in -> !in.values().contains(BsonNull.VALUE);
             case ValueTest.AllOf(var all) -> all.stream().anyMatch(part -> needsValue(part, path));
             // Below an empty array, a path has no value and is not null either.
-            case ValueTest.Not(var all) -> path.length() == 1 && all.stream().allMatch(Implication::equalsNull);
+            case ValueTest.Not not -> path.length() == 1 && excludesNull(not);
             default -> true;
         };
+    }
+
+    /** Whether a negation rejects null, and with it a missing field. */
+    public static boolean excludesNull(ValueTest.Not test) {
+        return test.all().stream().allMatch(Implication::equalsNull);
     }
 
     private static boolean equalsNull(ValueTest test) {

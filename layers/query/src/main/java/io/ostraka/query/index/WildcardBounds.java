@@ -111,15 +111,20 @@ public final class WildcardBounds {
                         .isNone();
     }
 
-    private static boolean asksToExist(Filter filter, FieldPath path) {
+    private boolean asksToExist(Filter filter, FieldPath path) {
         return switch (filter) {
             case Filter.And(var all) -> all.stream().anyMatch(part -> asksToExist(part, path));
-            case Filter.Field(var where, var test) ->
-                where.equals(path)
-                        && (test instanceof ValueTest.Exists
-                                || (test instanceof ValueTest.Not && Implication.requires(filter, path)));
+            case Filter.Field(var where, ValueTest.Exists _) -> where.equals(path);
+            case Filter.Field(var where, ValueTest.Not test) ->
+                where.equals(path) && hasNoArrayAbove(path) && Implication.excludesNull(test);
             default -> false;
         };
+    }
+
+    /** An array is recorded only if it has keys. Below one, a path can have no value without being null. */
+    private boolean hasNoArrayAbove(FieldPath path) {
+        return path.length() == 1
+                || (meant.has(path.prefix(1)) && !ArrayPaths.mayBeOn(multikey, path.prefix(path.length() - 1)));
     }
 
     private static Intervals atAndBelow(FieldPath path) {

@@ -3,13 +3,11 @@ package io.ostraka.query.plan;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.index.IndexBounds;
-import io.ostraka.query.index.IndexField;
+import io.ostraka.query.index.Multikey;
 import java.util.Collection;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 
 /**
  * One way to use one index.
@@ -88,13 +86,15 @@ record Candidate(PlannedIndex index, IndexBounds bounds, long multikey, Directio
                 index.definition(), bounds, sorted == Direction.BACKWARDS, multikey, covered, keyFilter);
     }
 
-    /** Whether the index has these paths, none of them below another document or hashed. */
+    /** Whether each key of a document has its values at these paths: top-level fields, neither hashed nor arrays. */
     boolean holds(Collection<FieldPath> paths) {
-        Set<FieldPath> held = index.definition().fields().stream()
-                .filter(field -> field.isValue() && field.path().length() == 1)
-                .map(IndexField::path)
-                .collect(Collectors.toSet());
-        return held.containsAll(paths);
+        // An index with a collation holds collation keys in place of strings.
+        return index.definition().isOrdered()
+                && index.definition().collation().isSimple()
+                && paths.stream()
+                        .allMatch(path -> path.length() == 1
+                                && positionOf(path) >= 0
+                                && !Multikey.isSet(multikey, positionOf(path)));
     }
 
     /** Returns the position of the key field that holds the values of a path, or -1. */

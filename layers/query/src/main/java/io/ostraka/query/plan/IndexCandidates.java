@@ -262,8 +262,7 @@ final class IndexCandidates {
 
     /** A scan of all elements meets a document first at its least or greatest one, by which it also sorts. */
     private boolean sortsArrays(IndexBounds bounds, long multikey, int field) {
-        return query.sort().parts().size() == 1
-                && query.limits().isEmpty()
+        return query.limits().isEmpty()
                 && Integer.bitCount((int) multikey) == 1
                 && bounds.fields().get(field).isAll()
                 && bounds.over().get(field).path().length() == 1;

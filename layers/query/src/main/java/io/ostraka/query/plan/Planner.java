@@ -13,6 +13,7 @@ import io.ostraka.query.filter.GeoTests;
 import io.ostraka.query.filter.Intervals;
 import io.ostraka.query.filter.TextFilters;
 import io.ostraka.query.filter.ValueTest;
+import io.ostraka.query.index.AccessMethod;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.Multikey;
@@ -122,10 +123,11 @@ public final class Planner {
         }
         Planner planner = new Planner(query, indexes, Optional.empty(), limits);
         return indexes.stream()
-                .filter(index -> index.definition().isOrdered()
-                        && planner.candidates.hasOrderOf(index)
-                        && !index.definition().hidden())
-                .map(planner.candidates::candidate)
+                .filter(index ->
+                        (index.definition().isOrdered() || index.definition().method() instanceof AccessMethod.Wildcard)
+                                && planner.candidates.hasOrderOf(index)
+                                && !index.definition().hidden())
+                .flatMap(index -> planner.candidates.candidates(index).stream())
                 .filter(candidate -> planner.listsValues(candidate, path))
                 .min(Comparator.comparingInt(
                                 (Candidate candidate) -> -candidate.bounds().leadingPoints())
@@ -359,10 +361,7 @@ public final class Planner {
 
     /** Whether documents made of the index keys sort as the stored ones do. */
     private boolean holdsSortKeys(Candidate candidate) {
-        return candidate.multikey() == 0
-                && candidate.index().definition().isOrdered()
-                && candidate.index().definition().collation().isSimple()
-                && query.metadata().isEmpty()
+        return query.metadata().isEmpty()
                 && candidate.holds(query.sort().parts().stream()
                         .map(SortPattern.Part::path)
                         .toList());
@@ -370,9 +369,6 @@ public final class Planner {
 
     private boolean isCovered(Candidate candidate) {
         return (query.projection().isPresent() || query.read().isPresent())
-                && candidate.multikey() == 0
-                && candidate.index().definition().isOrdered()
-                && candidate.index().definition().collation().isSimple() // others hold no strings, only their places
                 && (query.projection().isEmpty() || !selectsMissing(candidate.bounds()))
                 && holdsShardKey(candidate)
                 && query.metadata().isEmpty()
@@ -390,11 +386,7 @@ public final class Planner {
     }
 
     private boolean holdsShardKey(Candidate candidate) {
-        return shardKey.isEmpty()
-                || candidate.multikey() == 0
-                        && candidate.index().definition().isOrdered()
-                        && candidate.index().definition().collation().isSimple()
-                        && candidate.holds(shardKey.get());
+        return shardKey.isEmpty() || candidate.holds(shardKey.get());
     }
 
     /** Returns the error for a hint that names no index. */

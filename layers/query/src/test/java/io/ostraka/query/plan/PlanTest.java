@@ -30,6 +30,7 @@ import io.ostraka.query.sort.SortPattern;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.bson.BsonDocument;
@@ -143,6 +144,55 @@ class PlanTest {
                 Planner.plan(FindQuery.of(filter).counting(), source.indexes(), Optional.empty(), QueryLimits.DEFAULT);
         try (Execution execution = Execution.open(count, source, CONTEXT)) {
             assertThat(execution.count()).as(PlanPrinter.tree(count)).isEqualTo(expected.size());
+        }
+    }
+
+    /** With few documents, some fields of an index have arrays and others have none. */
+    @Property(tries = 10_000)
+    void keysStandForDocumentsOnlyWhereTheyHaveNoArrays(@ForAll long seed) {
+        AnyQuery any = new AnyQuery(seed);
+        IndexDefinition index = anyIndex(any);
+        List<RawDocument> documents = new ArrayList<>(any.documents(4));
+        documents.removeIf(document -> !indexable(document, index));
+        MemorySource source = new MemorySource(documents, List.of(index));
+        FieldPath path = FieldPath.of(any.path());
+        Filter filter = FilterParser.parse(any.one(List.of(
+                any.filter(0),
+                new BsonDocument(any.path(), BsonDocument.parse("{$ne: null}")),
+                new BsonDocument(path.text(), new BsonDocument("$gte", any.scalar())))));
+        List<RawDocument> expected = documents.stream()
+                .filter(FilterCompiler.compile(filter, CONTEXT)::test)
+                .toList();
+        SortPattern sort = SortPattern.parse(RawDocument.of(any.sort()));
+        FindQuery query = FindQuery.of(filter);
+        for (PlanNode plan : Planner.candidates(
+                query.sorted(sort).reading(Optional.of(Set.of(path))),
+                source.indexes(),
+                Optional.empty(),
+                QueryLimits.DEFAULT)) {
+            SortPattern value = new SortPattern(List.of(new SortPattern.Part(path, false)));
+            assertThat(run(plan, source).stream().map(value::keyOf))
+                    .as(() -> documents + "\n" + PlanPrinter.tree(plan))
+                    .containsExactlyInAnyOrderElementsOf(
+                            expected.stream().map(value::keyOf).toList());
+        }
+        for (PlanNode plan : Planner.candidates(
+                query.sorted(sort).limited(2), source.indexes(), Optional.empty(), QueryLimits.DEFAULT)) {
+            assertThat(run(plan, source).stream().map(sort::keyOf))
+                    .as(() -> documents + "\n" + PlanPrinter.tree(plan))
+                    .isEqualTo(
+                            expected.stream().map(sort::keyOf).sorted().limit(2).toList());
+        }
+        Planner.distinct(query, path, source.indexes(), Optional.empty(), QueryLimits.DEFAULT)
+                .ifPresent(plan -> assertThat(distinct(run(plan, source), path))
+                        .as(() -> documents + "\n" + PlanPrinter.tree(plan))
+                        .isEqualTo(distinct(expected, path)));
+    }
+
+    private static KeyString distinct(List<RawDocument> documents, FieldPath path) {
+        try (DistinctValues values = new DistinctValues(path, CONTEXT)) {
+            documents.forEach(values::add);
+            return KeyString.of(values.reply().toBson());
         }
     }
 

@@ -133,6 +133,13 @@ class PlannerTest {
             {a: 1} | {$setWindowFields: {sortBy: {a: 1}, output: {r: {$rank: {}}}}}, {$limit: 3} | 6
             {g: 1, a: -1} | {$match: {g: {$in: [0, 1, 2]}}}, {$sort: {a: -1}}, {$limit: 2} | 7
             {a: 1, e: 1} | {$match: {a: {$lt: 300}}}, {$sort: {e: -1}}, {$limit: 5} | 306
+            {'$**': 1} | {$match: {y: {$ne: null}}} | 0
+            {'$**': 1} | {$match: {'o.y': {$ne: null}}} | 0
+            {'o.$**': 1} | {$match: {'o.y': {$nin: [null, 1]}}} | 0
+            {tags: 1, a: 1} | {$match: {tags: {$gte: 'c'}}}, {$group: {_id: null, n: {$sum: '$a'}}} | 3000
+            {tags: 1, a: -1} | {$match: {tags: {$in: ['common', 't1499']}}}, {$sort: {a: -1}}, {$limit: 2} | 7
+            {tags: 1, a: -1} | {$sort: {tags: 1, a: -1}}, {$limit: 2} | 4
+            {g: 1, tags: 1} | {$sort: {g: -1, tags: -1}}, {$limit: 2} | 4
             {a: 1} | {$unwind: '$tags'}, {$sort: {a: -1}}, {$limit: 4} | 8
             {a: 1} | {$unwind: '$tags'}, {$set: {z: 1}}, {$unwind: '$items'}, {$sort: {a: -1}}, {$limit: 4} | 8
             {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$unwind: '$tags'}, {$unwind: '$j'}, {$sort: {a: -1}}, {$limit: 4} | 20
@@ -187,6 +194,44 @@ class PlannerTest {
         index("c", "{a: 1}, partialFilterExpression: {" + condition + "}");
         assertThat(aggregate("c", "{$match: {a: 7, " + condition + "}}", ", collation: {locale: 'en', strength: 2}"))
                 .hasSize(1);
+        assertThat(examined()).isEqualTo(work);
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"{'$**': 1}", "{g: 1, '$**': -1}, wildcardProjection: {st: 1, tags: 1}"})
+    void distinctSkipsInAWildcardIndex(String spec) {
+        database.getCollection("c").dropIndexes();
+        index("c", spec);
+        String prefix = spec.startsWith("{g") ? "g: 1, " : "";
+        assertThat(run("{distinct: 'c', key: 'st', query: {" + prefix + "st: {$gt: ''}}}")
+                        .getList("values", String.class))
+                .containsExactly("done", "open");
+        assertThat(examined()).isLessThan(10);
+        assertThat(run("{distinct: 'c', key: 'tags', query: {" + prefix + "tags: 't7'}}")
+                        .getList("values", String.class))
+                .containsExactly("common", "t7");
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"$**", "a.$**", "a.b.$**"})
+    void aPathBelowAnEmptyArrayIsNotNull(String key) {
+        database.getCollection("empty").drop();
+        index("empty", "{'" + key + "': 1}");
+        run("{insert: 'empty', documents: [{a: []}, {a: {b: 1}}, {a: {b: null}}, {}]}");
+        assertThat(aggregate("empty", "{$match: {'a.b': {$ne: null}}}", "")).hasSize(2);
+    }
+
+    @ParameterizedTest
+    @CsvSource(
+            delimiter = '|',
+            value = {"a | {a: 7} | 1", "tags | {tags: ['common', 't7']} | 2"})
+    void aMultikeyIndexCoversItsOtherFields(String field, String expected, int work) {
+        database.getCollection("c").dropIndexes();
+        index("c", "{tags: 1, a: 1}");
+        assertThat(database.getCollection("c")
+                        .find(new Document("tags", "t7"))
+                        .projection(new Document("_id", 0).append(field, 1)))
+                .containsExactly(Document.parse(expected));
         assertThat(examined()).isEqualTo(work);
     }
 
