@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.AppendCompletion;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -95,6 +96,7 @@ final class EntryApplier extends BaseStateMachine {
     public void initialize(RaftServer server, RaftGroupId group, RaftStorage storage) throws IOException {
         super.initialize(server, group, storage);
         division = server.getDivision(group);
+        AppendCompletion.install(division);
         files.term().install(storage);
         checkpoints.base().init(storage);
         files.directory().syncAll();

@@ -16,7 +16,10 @@ import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.NullMarked;
 
-/** Pipelines log entries to a follower over one channel. The follower's next index counts acknowledged entries only. Not thread-safe. */
+/**
+ * Pipelines log entries to a follower over one channel. A commit that no entries follow is sent at once, in an empty append. The
+ * follower's next index counts acknowledged entries only. Not thread-safe.
+ */
 @NullMarked
 final class EntrySender {
     private static final int MAX_REQUEST_BYTES = 1 << 20;
@@ -36,6 +39,9 @@ final class EntrySender {
     /** Whether the last request was accepted. Until one is, requests go one by one to find where the logs agree. */
     private boolean matched;
 
+    /** The commit index that the follower has after the last request. */
+    private long announcedCommit = RaftLog.INVALID_LOG_INDEX;
+
     EntrySender(PipelinedAppender appender, FollowerChannel channel, RaftContext context) {
         this.appender = appender;
         this.channel = channel;
@@ -50,7 +56,8 @@ final class EntrySender {
     /** Sends a request if one is due and allowed, and returns how long to wait unless an entry or a reply arrives. */
     long send() throws IOException {
         long first = isIdle() ? follower.getNextIndex() : inFlight.getLast().end();
-        if (first >= appender.getRaftLog().getNextIndex() && !(isIdle() && appender.takeProbe())) {
+        boolean probing = isIdle() && appender.takeProbe();
+        if (!probing && !hasNews(first, announcedCommit)) {
             return Long.MAX_VALUE;
         }
         long delay = matched || isIdle() ? channel.window().delayNanos() : Long.MAX_VALUE;
@@ -79,13 +86,30 @@ final class EntrySender {
         // After a step-down, the log can hold another leader's entries.
         if (appender.isRunning()) {
             long end = first + entries.size();
+            long commit = Math.min(request.getLeaderCommit(), end - 1);
+            boolean onlyCommit = matched && !probing && entries.isEmpty();
             var reply = channel.send(
                             RaftMessages.APPEND, request, context.election().requestMillis(follower.getId()))
-                    .thenApply(bytes -> acknowledge(first, end, bytes));
+                    .thenApply(bytes -> acknowledge(first, end, onlyCommit, bytes));
             inFlight.add(new Sent(first, end, end > first && end >= logEnd, reply));
-            var _ = reply.whenComplete((_, _) -> appender.notifyLogAppender());
+            announcedCommit = commit;
+            var _ = reply.whenComplete((received, failure) -> {
+                if (!onlyCommit || failure != null || !isSuccess(received) || appender.hasProbe() || hasNews(end, commit)) {
+                    appender.notifyLogAppender();
+                }
+            });
         }
         return 0;
+    }
+
+    /** Whether a follower with this next index and commit index lacks an entry or a commit. Thread-safe. */
+    private boolean hasNews(long nextIndex, long commitIndex) {
+        RaftLog log = appender.getRaftLog();
+        return nextIndex < log.getNextIndex() || commitIndex < Math.min(log.getLastCommittedIndex(), nextIndex - 1);
+    }
+
+    private static boolean isSuccess(AppendEntriesReplyProto reply) {
+        return reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS;
     }
 
     private List<LogEntryProto> read(long first) throws IOException {
@@ -114,7 +138,7 @@ final class EntrySender {
     }
 
     /** Runs on the channel's thread, so that a commit does not wait while the sender is blocked. */
-    private AppendEntriesReplyProto acknowledge(long first, long end, byte[] bytes) {
+    private AppendEntriesReplyProto acknowledge(long first, long end, boolean onlyCommit, byte[] bytes) {
         AppendEntriesReplyProto reply;
         try {
             reply = AppendEntriesReplyProto.parseFrom(RaftMessages.checked(bytes));
@@ -122,11 +146,13 @@ final class EntrySender {
             throw new CompletionException(e);
         }
         appender.recordReply(
-                reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS || reply.getNextIndex() != first);
-        if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
+isSuccess(reply) || reply.getNextIndex() != first);
+        if (isSuccess(reply)) {
             // The reply to an empty request is trusted only for what is committed.
-            follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
-            appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            boolean advanced = follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
+            if (advanced || !onlyCommit || appender.getLeaderState().isFollowerBootstrapping(follower)) {
+                appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
+            }
         }
         return reply;
     }

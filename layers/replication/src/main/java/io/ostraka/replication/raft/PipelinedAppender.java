@@ -242,6 +242,10 @@ final class PipelinedAppender implements LogAppender {
         notifyLogAppender();
     }
 
+    boolean hasProbe() {
+        return probe.get();
+    }
+
     boolean takeProbe() {
         return probe.getAndSet(false);
     }

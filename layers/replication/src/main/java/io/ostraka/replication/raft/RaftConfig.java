@@ -48,6 +48,8 @@ final class RaftConfig {
         RaftServerConfigKeys.setCloseThreshold(properties, TimeDuration.valueOf(3650, TimeUnit.DAYS));
         // It would append on another thread. DurabilityGate makes a repeated request wait instead.
         RaftServerConfigKeys.Log.setAppendEntriesComposeEnabled(properties, false);
+        // It would append and sync a second entry for each commit. See decision 133.
+        RaftServerConfigKeys.Log.setLogMetadataEnabled(properties, false);
         RaftServerConfigKeys.Log.setSegmentSizeMax(properties, SizeInBytes.valueOf(limits.segmentBytes()));
         RaftServerConfigKeys.Log.setSegmentCacheNumMax(properties, 2);
         RaftServerConfigKeys.Log.setSegmentCacheSizeMax(properties, SizeInBytes.valueOf(RaftLimits.cacheBytes()));

@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -56,7 +57,7 @@ final class RatisClient {
     }
 
     private CompletableFuture<Void> appendOnce(RaftEntry entry) {
-        return call(id -> server.submitClientRequestAsync(RaftClientRequest.newBuilder()
+        return call(id -> division().submitClientRequestAsync(RaftClientRequest.newBuilder()
                 .setClientId(client)
                 .setServerId(server.getId())
                 .setGroupId(group)
@@ -64,6 +65,11 @@ final class RatisClient {
                 .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
                 .setType(RaftClientRequest.writeRequestType())
                 .build()));
+    }
+
+    /** The server would pass each request to a thread of its own, and wait for that thread. */
+    private RaftClientAsynchronousProtocol division() throws IOException {
+        return (RaftClientAsynchronousProtocol) server.getDivision(group);
     }
 
     /** Fails if more than one voter changes, as with a list that is outdated. {@link JointConfiguration} relies on that. */

@@ -41,7 +41,7 @@ final class SendWindow {
         if (roundTrip < DISTANT_NANOS || requests >= MAX_REQUESTS || bytes >= MAX_BYTES) {
             return Long.MAX_VALUE;
         }
-        // Ratis follows each commit with an entry of its own, which must not delay the next write.
+        // An empty append follows each commit, and must not delay the next write.
         return requests < 3
                 ? 0
                 : Math.max(

@@ -1,5 +1,7 @@
 package io.ostraka.replication.raft.patch;
 
+import java.util.function.UnaryOperator;
+import java.util.concurrent.ExecutorService;
 import static io.ostraka.replication.raft.patch.PrivateNames.constant;
 import static io.ostraka.replication.raft.patch.PrivateNames.field;
 import static io.ostraka.replication.raft.patch.PrivateNames.finalSetter;
@@ -87,6 +89,9 @@ public final class RatisInternals {
     private static final MethodHandle SET_SEGMENT_SIZE = finalSetter(SEGMENTED_LOG, long.class, "segmentMaxSize");
     private static final MethodHandle SET_CACHE_SIZE = finalSetter(CACHE, long.class, "maxSegmentCacheSize");
 
+    private static final MethodHandle GET_EXECUTOR = method(SERVER, ExecutorService.class, "getServerExecutor");
+    private static final MethodHandle SET_EXECUTOR = finalSetter(SERVER, ExecutorService.class, "serverExecutor");
+
     private RatisInternals() {}
 
     /** Resolves all names, or throws a {@link LinkageError} that names the first missing one. Idempotent. */
@@ -124,6 +129,11 @@ public final class RatisInternals {
     static void useMetadataFile(RaftStorage storage, RaftStorageMetadataFile file) {
         Object holder = STORAGE_META_FILE.get(storage);
         ((AtomicReference<RaftStorageMetadataFile>) METADATA_WRITER.get(holder)).set(file);
+    }
+
+    /** Replaces the executor that completes appends and starts handovers. */
+    static void wrapExecutor(RaftServer.Division division, UnaryOperator<ExecutorService> wrapper) throws IOException {
+        call(SET_EXECUTOR, division, wrapper.apply((ExecutorService) call(GET_EXECUTOR, division)));
     }
 
     /** Stops the election timer without waiting for its thread. */

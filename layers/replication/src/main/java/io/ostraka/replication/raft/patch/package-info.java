@@ -22,8 +22,11 @@
  *       its truncation and its last entry. {@code LogDirectory} knows the steps of a truncation.
  *   <li>The log reads its final fields for the segment size and the cache size on each use. See {@code LogCacheSize}.
  *   <li>A leader's first entry is a configuration, which Ratis reports before it reports the leader as ready.
- *   <li>A division implements {@code RaftServerAsynchronousProtocol}, and uses the writer of its term only through {@code
- *       RaftStorageMetadataFile}.
+ *   <li>A division implements {@code RaftServerAsynchronousProtocol} and {@code RaftClientAsynchronousProtocol}, and uses the
+ *       writer of its term only through {@code RaftStorageMetadataFile}.
+ *   <li>A follower uses its final field {@code serverExecutor} only to complete an append, after the flush index has advanced.
+ *       See {@code AppendCompletion}.
+ *   <li>A leader notifies its appenders whenever its commit index advances.
  *   <li>Ratis ignores a membership change of only addresses, but not one of a priority. See {@code RaftMembership} in {@code
  *       replicaset}.
  * </ul>
