@@ -22,6 +22,7 @@ import io.ostraka.node.write.EditOutcome;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.UpdatedKeys;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
@@ -284,14 +285,19 @@ final class EditBatch {
             EditGroup.checkSize(after.get());
             preparer.validate(collection, before, after.get(), operation);
         }
+        EditOutcome outcome = new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after);
+        if (after.isEmpty()) {
+            return local(collection, new Step(edit, outcome, row.id(), image(collection, before), null));
+        }
+        UpdatedKeys keys = unit.keys(collection, row.id(), before, after.get());
         return local(
                 collection,
                 new Step(
                         edit,
-                        new EditOutcome(1, modifies ? 1 : 0, Optional.empty(), Optional.of(before), after),
+                        outcome,
                         row.id(),
-                        image(collection, before),
-                        after.map(document -> image(collection, document)).orElse(null)));
+                        image(collection, before, keys.before()),
+                        image(collection, after.get(), keys.after())));
     }
 
     /** Throws if a step changes a global index, so that its statement runs alone. */
@@ -305,7 +311,10 @@ final class EditBatch {
     }
 
     private Image image(CollectionEntry collection, RawDocument document) {
-        List<DocumentKeys> keys = unit.keys(collection, document);
+        return image(collection, document, unit.keys(collection, document));
+    }
+
+    private Image image(CollectionEntry collection, RawDocument document, List<DocumentKeys> keys) {
         heldKeys.add(keys);
         return new Image(document, keys, DocumentOwnership.shardKey(collection, document));
     }

@@ -25,6 +25,7 @@ import io.ostraka.node.write.ProposalKeys;
 import io.ostraka.node.write.ShardKeyChange;
 import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.UpdateQueue;
+import io.ostraka.node.write.UpdatedKeys;
 import io.ostraka.node.write.WriteLimits;
 import io.ostraka.node.write.WriteUnit;
 import java.util.ArrayList;
@@ -247,8 +248,7 @@ final class EditGroup implements UpdateQueue.Update {
             }
             checkSize(after.get());
             preparer.validate(collection, pending, after.get(), operation);
-            Edited evaluated =
-                    new Edited(id, pending, after, unit.keys(collection, pending), unit.keys(collection, after.get()));
+            Edited evaluated = withKeys(id, pending, after);
             if (!newUniqueKeys(evaluated).isEmpty()) {
                 return Optional.empty();
             }
@@ -313,17 +313,20 @@ final class EditGroup implements UpdateQueue.Update {
         lastAfter = after;
         if (edit.modifies(before, after)) {
             after.ifPresent(document -> preparer.validate(collection, before, document, operation));
-            edited.add(new Edited(
-                    id,
-                    before,
-                    after,
-                    unit.keys(collection, before),
-                    after.map(document -> unit.keys(collection, document)).orElse(List.of())));
+            edited.add(withKeys(id, before, after));
             heldKeys.add(edited.getLast().keysBefore);
             heldKeys.add(edited.getLast().keysAfter);
             outputBytes += after.map(RawDocument::size).orElse(0);
         }
         return true;
+    }
+
+    private Edited withKeys(RecordId id, RawDocument before, Optional<RawDocument> after) {
+        if (after.isEmpty()) {
+            return new Edited(id, before, after, unit.keys(collection, before), List.of());
+        }
+        UpdatedKeys keys = unit.keys(collection, id, before, after.get());
+        return new Edited(id, before, after, keys.before(), keys.after());
     }
 
     static void checkSize(RawDocument document) {

@@ -38,6 +38,7 @@ import io.ostraka.node.write.NewDocument;
 import io.ostraka.node.write.ReservedCollections;
 import io.ostraka.node.write.ShardKeyChange;
 import io.ostraka.node.write.UniqueCheck;
+import io.ostraka.node.write.UpdatedKeys;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteError;
 import io.ostraka.query.execute.Execution;
@@ -512,11 +513,11 @@ public final class TransactionWriter {
         if (outcome.modified() == 0) {
             return outcome;
         }
-        List<DocumentKeys> keysBefore = transaction.unit().keys(collection, before);
-        // An insert of a key that this write frees must wait for the outcome.
-        lockKeys(collection, keysBefore);
         after.ifPresent(document -> checkAfter(collection, id, before, document, many));
         if (after.isEmpty() || relocates(collection, after.get())) {
+            List<DocumentKeys> keysBefore = transaction.unit().keys(collection, before);
+            // An insert of a key that this write frees must wait for the outcome.
+            lockKeys(collection, keysBefore);
             after.ifPresent(document -> transaction.relocate(document, operation));
             transaction.changes().setCommand(operation);
             transaction.changes().delete(collection, id, before, keysBefore, true);
@@ -524,9 +525,10 @@ public final class TransactionWriter {
             return outcome;
         }
 
-        List<DocumentKeys> keysAfter = transaction.unit().keys(collection, after.get());
-        take(collection, id, keysAfter, keysBefore);
-        ShardKeyChange.of(collection, before, after.get(), keysAfter).ifPresent(change -> check(collection, change));
+        UpdatedKeys keys = transaction.unit().keys(collection, id, before, after.get());
+        lockKeys(collection, keys.before());
+        take(collection, id, keys.after(), keys.before());
+        ShardKeyChange.of(collection, before, after.get(), keys.after()).ifPresent(change -> check(collection, change));
         RecordId target = id;
         if (collection.relocates(id, after.get())) {
             target = transaction.primary().nextRecord(collection, after.get());
@@ -537,7 +539,7 @@ public final class TransactionWriter {
         }
         transaction.changes().setCommand(operation);
         transaction.changes().setEdit(edit);
-        transaction.changes().update(collection, id, target, before, after.get(), keysBefore, keysAfter, true);
+        transaction.changes().update(collection, id, target, before, after.get(), keys.before(), keys.after(), true);
         wrote(collection, keyBefore, after.get());
         return outcome;
     }

@@ -116,6 +116,10 @@ public final class WriteUnit implements AutoCloseable {
     }
 
     /** Inserts one of the server's own records, which have no oplog entries. */
+    public UpdatedKeys keys(CollectionEntry collection, RecordId id, RawDocument before, RawDocument after) {
+        return units.indexer().keys(collection, id, before, after);
+    }
+
     public RecordId insertInternal(CollectionEntry collection, RawDocument document) {
         RecordId id = primary.nextRecord(collection);
         changes().insertInternal(collection, id, document, keys(collection, document));

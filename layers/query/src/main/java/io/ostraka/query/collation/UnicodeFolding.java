@@ -41,7 +41,7 @@ public final class UnicodeFolding {
         return UCharacter.getCombiningClass(point) != 0 && UCharacter.hasBinaryProperty(point, UProperty.DIACRITIC);
     }
 
-    private static boolean isAscii(String text) {
+    public static boolean isAscii(String text) {
         for (int i = 0; i < text.length(); i++) {
             if (text.charAt(i) >= 0x80) {
                 return false;

@@ -33,10 +33,16 @@ final class TextMatching extends Operator {
                 && scan.bounds().over().stream()
                         .limit(scan.bounds().bounded())
                         .anyMatch(field -> field.kind() == IndexField.Kind.TEXT);
-        boolean undecided = node.required() && !(scansStems && match.isDecidedByIndex());
+        boolean undecided = node.required() && !(scansStems && match.areWordsDecidedByIndex());
         boolean textFirst = undecided && Filters.canFail(node.filter());
         DocumentTest rest = FilterCompiler.compile(node.filter(), context);
-        filter = textFirst ? document -> match.score(document).isPresent() && rest.test(document) : rest;
+        if (textFirst) {
+            filter = document -> match.score(document).isPresent() && rest.test(document);
+        } else if (node.required() && !undecided) {
+            filter = document -> match.matchesPhrases(document) && rest.test(document);
+        } else {
+            filter = rest;
+        }
         mustMatch = undecided && !textFirst;
     }
 

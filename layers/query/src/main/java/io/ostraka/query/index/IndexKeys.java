@@ -20,6 +20,7 @@ import io.ostraka.query.filter.DocumentTest;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.PartialIndexMatcher;
 import io.ostraka.query.run.RunContext;
+import java.util.Arrays;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -39,7 +40,18 @@ public final class IndexKeys {
      * @param multikey bit i is set where an array lies on the path of field i; bits above those of fields tell of the paths
      *     of a wildcard
      */
-    public record Keys(Collection<KeyString> keys, long multikey) {}
+    public record Keys(Collection<KeyString> keys, long multikey) {
+        /** Whether both give the same index entries. Equal keys can differ in their type bits, as 1 and 1.0 do. */
+        public boolean isIdenticalTo(Keys other) {
+            return multikey == other.multikey
+                    && Arrays.equals(keys.toArray(), other.keys.toArray())
+                    && Arrays.deepEquals(typeBits(), other.typeBits());
+        }
+
+        private Object[] typeBits() {
+            return keys.stream().map(KeyString::typeBits).toArray();
+        }
+    }
 
     /** A compound multikey index repeats its other fields for every array element, so keys can far outgrow their document. */
     private static final long MAX_KEY_BYTES = Math.max(64 << 20, HeapShare.DOCUMENT_INDEX_KEYS.bytes());

@@ -120,26 +120,38 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
             parts = parts(rules);
         }
 
-        /** Whether every document with an index entry for one of the stems matches. */
-        public boolean isDecidedByIndex() {
+        /** Whether every document with an index entry for one of the stems matches, if it {@link #matchesPhrases}. */
+        public boolean areWordsDecidedByIndex() {
             return !caseSensitive
                     && !diacriticSensitive
-                    && parts.phrases.isEmpty()
                     && parts.refused.isEmpty()
-                    && parts.refusedPhrases.isEmpty()
                     && parts.stems.stream().allMatch(stem -> TextStems.key(stem).equals(stem));
+        }
+
+        /** Whether a document has all required phrases, and no negated one. */
+        public boolean matchesPhrases(RawDocument document) {
+            if (parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty()) {
+                return true;
+            }
+            Set<String> missing = new HashSet<>(parts.phrases);
+            boolean[] negated = new boolean[1];
+            rules.read(document, (text, _, _) -> {
+                String seen = seen(text, rules);
+                missing.removeIf(phrase -> hasPhrase(seen, phrase));
+                negated[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> hasPhrase(seen, phrase));
+            });
+            return missing.isEmpty() && !negated[0];
         }
 
         /** How well a document matches, from above 0; nothing where it does not. */
         public Optional<Double> score(RawDocument document) {
-            Set<String> phrasesLeft = new HashSet<>(parts.phrases);
+            if (!matchesPhrases(document)) {
+                return Optional.empty();
+            }
             boolean[] refused = new boolean[1];
             boolean[] found = new boolean[1];
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
-                String seen = parts.phrases.isEmpty() && parts.refusedPhrases.isEmpty() ? "" : seen(text, rules);
-                phrasesLeft.removeIf(phrase -> hasPhrase(seen, phrase));
-                refused[0] |= parts.refusedPhrases.stream().anyMatch(phrase -> hasPhrase(seen, phrase));
                 Words tokenizer = byLanguage.computeIfAbsent(
                         Language.of(language).orElse(Language.NONE), each -> new Words(each, rules));
                 if (!parts.refused.isEmpty()) {
@@ -157,7 +169,7 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 }
                 score.addTo(scores, text, weight);
             });
-            if (refused[0] || !phrasesLeft.isEmpty() || !found[0] || scores.isEmpty()) {
+            if (refused[0] || !found[0] || scores.isEmpty()) {
                 return Optional.empty();
             }
             return Optional.of(

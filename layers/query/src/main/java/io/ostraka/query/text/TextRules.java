@@ -41,6 +41,19 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
         return new TextRules(weights, language, override, other);
     }
 
+    /** Whether a change at a path can affect the indexed strings or their language. */
+    public boolean dependsOn(FieldPath changed) {
+        return weights.containsKey(ALL)
+                || changed.last().equals(override)
+                || weights.keySet().stream()
+                        .anyMatch(path -> isAtOrBelow(path, changed.text()) || isAtOrBelow(changed.text(), path));
+    }
+
+    private static boolean isAtOrBelow(String path, String ancestor) {
+        return path.startsWith(ancestor)
+                && (path.length() == ancestor.length() || path.charAt(ancestor.length()) == '.');
+    }
+
     /** Reads all strings of a document that count. */
     public void read(RawDocument document, Reader reader) {
         new Walk(reader).document(document, "", language);

@@ -11,6 +11,8 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.HashMap;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
@@ -37,6 +39,14 @@ final class Words {
     private static final Pattern RESIZED = Pattern.compile("[ãõëï]");
     private static final Pattern RESIZED_IN_GERMAN = Pattern.compile("ß|[aou]e");
 
+    /** Most of a text repeats a few thousand words. These limits keep them below a megabyte. */
+    private static final int MAX_KNOWN_WORDS = 4_096;
+
+    private static final int MAX_KNOWN_LENGTH = 24;
+
+    private record Analyzed(String stem, boolean isStopWord) {}
+
+    private final Map<Care, Map<String, Analyzed>> knownWords = new HashMap<>();
     private final Language language;
     private final TextRules rules;
     private final CharArraySet stopWords;
@@ -52,14 +62,15 @@ final class Words {
 
     /** Passes on the stem of each word in order. A list of them could be 60 times as large as the text. */
     void forEachStem(String text, Care care, Consumer<String> action) {
-        scan(text, care, stopWords, action);
+        scan(text, care, false, action);
     }
 
     void forEachStemWithStopWords(String text, Care care, Consumer<String> action) {
-        scan(text, care, CharArraySet.EMPTY_SET, action);
+        scan(text, care, true, action);
     }
 
-    private void scan(String text, Care care, CharArraySet skipped, Consumer<String> action) {
+    private void scan(String text, Care care, boolean withStopWords, Consumer<String> action) {
+        Map<String, Analyzed> known = knownWords.computeIfAbsent(care, _ -> new HashMap<>());
         int start = -1;
         for (int i = 0; i <= text.length(); ) {
             int point = i < text.length() ? text.codePointAt(i) : ' ';
@@ -67,7 +78,7 @@ final class Words {
             if (within && start < 0) {
                 start = i;
             } else if (!within && start >= 0) {
-                emit(text.substring(start, i), care, skipped, action);
+                emit(text.substring(start, i), care, known, withStopWords, action);
                 start = -1;
             }
             i += Character.charCount(point);
@@ -88,16 +99,23 @@ final class Words {
                 || Character.getType(point) == Character.COMBINING_SPACING_MARK;
     }
 
-    private void emit(String written, Care care, CharArraySet skipped, Consumer<String> action) {
+    private void emit(
+            String written, Care care, Map<String, Analyzed> known, boolean withStopWords, Consumer<String> action) {
         count += written.length();
         if (count >= CHARACTERS_BETWEEN_CHECKS) {
             count = 0;
             Cancellation.check();
         }
-        String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
-        if (!skipped.contains(lower)) {
-            String kept = stemmed(care.ofCase ? written : lower);
-            action.accept(fold(kept, care, rules));
+        Analyzed word = known.get(written);
+        if (word == null) {
+            String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
+            word = new Analyzed(fold(stemmed(care.ofCase ? written : lower), care, rules), stopWords.contains(lower));
+            if (known.size() < MAX_KNOWN_WORDS && written.length() <= MAX_KNOWN_LENGTH) {
+                known.put(written, word);
+            }
+        }
+        if (withStopWords || !word.isStopWord) {
+            action.accept(word.stem);
         }
     }
 
@@ -132,6 +150,9 @@ final class Words {
 
     /** Removes the differences that are not kept. Unless case is kept, the text must be in lower case. */
     static String fold(String text, Care care, TextRules rules) {
+        if (UnicodeFolding.isAscii(text)) {
+            return text;
+        }
         String folded = care.ofMarks ? text : withoutMarks(text);
         if (!rules.tokenization().foldsUnicode()) {
             return folded;

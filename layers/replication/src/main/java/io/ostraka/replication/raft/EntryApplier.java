@@ -1,10 +1,10 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.replication.raft.patch.AppendCompletion;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
+import io.ostraka.replication.raft.patch.AppendCompletion;
 import io.ostraka.replication.raft.patch.CacheEviction;
 import java.io.IOException;
 import java.io.UncheckedIOException;

@@ -94,7 +94,11 @@ final class EntrySender {
             inFlight.add(new Sent(first, end, end > first && end >= logEnd, reply));
             announcedCommit = commit;
             var _ = reply.whenComplete((received, failure) -> {
-                if (!onlyCommit || failure != null || !isSuccess(received) || appender.hasProbe() || hasNews(end, commit)) {
+                if (!onlyCommit
+                        || failure != null
+                        || !isSuccess(received)
+                        || appender.hasProbe()
+                        || hasNews(end, commit)) {
                     appender.notifyLogAppender();
                 }
             });
@@ -145,11 +149,11 @@ final class EntrySender {
         } catch (IOException e) {
             throw new CompletionException(e);
         }
-        appender.recordReply(
-isSuccess(reply) || reply.getNextIndex() != first);
+        appender.recordReply(isSuccess(reply) || reply.getNextIndex() != first);
         if (isSuccess(reply)) {
             // The reply to an empty request is trusted only for what is committed.
-            boolean advanced = follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
+            boolean advanced =
+                    follower.updateMatchIndex(end > first ? end - 1 : Math.min(end - 1, reply.getFollowerCommit()));
             if (advanced || !onlyCommit || appender.getLeaderState().isFollowerBootstrapping(follower)) {
                 appender.getLeaderState().onFollowerSuccessAppendEntries(follower);
             }

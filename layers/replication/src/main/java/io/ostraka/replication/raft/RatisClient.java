@@ -1,6 +1,5 @@
 package io.ostraka.replication.raft;
 
-import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -13,6 +12,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.ClientId;
 import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientAsynchronousProtocol;
 import org.apache.ratis.protocol.RaftClientReply;
 import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftGroupId;
@@ -57,14 +57,15 @@ final class RatisClient {
     }
 
     private CompletableFuture<Void> appendOnce(RaftEntry entry) {
-        return call(id -> division().submitClientRequestAsync(RaftClientRequest.newBuilder()
-                .setClientId(client)
-                .setServerId(server.getId())
-                .setGroupId(group)
-                .setCallId(id)
-                .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
-                .setType(RaftClientRequest.writeRequestType())
-                .build()));
+        return call(id -> division()
+                .submitClientRequestAsync(RaftClientRequest.newBuilder()
+                        .setClientId(client)
+                        .setServerId(server.getId())
+                        .setGroupId(group)
+                        .setCallId(id)
+                        .setMessage(Message.valueOf(UnsafeByteOperations.unsafeWrap(entry.encode())))
+                        .setType(RaftClientRequest.writeRequestType())
+                        .build()));
     }
 
     /** The server would pass each request to a thread of its own, and wait for that thread. */

@@ -30,8 +30,6 @@ class InterimLeaderTest extends RaftFixture {
         second = all.get((all.indexOf(first) + 1) % 3);
         third = all.get((all.indexOf(first) + 2) % 3);
         write(first, "before");
-        // Ratis logs the new commit index after the write.
-        until(() -> first.group.log().end().index() > first.state.applied().index());
         until(() -> all.stream()
                 .allMatch(
                         node -> node.group.log().end().equals(first.group.log().end())));

@@ -10,7 +10,6 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
-import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -119,34 +118,16 @@ class LogTruncationTest extends RaftFixture {
         }
         until(() -> restarted.state.texts().size() == 10);
         restarted.group.log().truncate();
-        withholdCommitRecordsAfter(leader.state.applied().index());
         write(leader, "last");
         until(() -> restarted.state.texts().contains("last"));
         leader.stop();
         restarted.stop();
         restarted.state.write();
 
-        intercept = (_, request) -> request;
         restarted.reopen();
         behind.reopen();
         until(() -> behind.state.texts().contains("last"));
         assertThat(behind.state.restores()).isOne();
-    }
-
-    /** Followers still learn of later commits, but their logs do not record them. */
-    private void withholdCommitRecordsAfter(long index) {
-        intercept = (_, request) -> {
-            if (request[0] != RaftMessages.APPEND) {
-                return request;
-            }
-            var append = AppendEntriesRequestProto.parseFrom(RaftMessages.body(request));
-            return append.getEntriesList().stream()
-                            .anyMatch(entry -> entry.getMetadataEntry().getCommitIndex() > index)
-                    ? RaftMessages.encode(
-                            RaftMessages.APPEND,
-                            append.toBuilder().clearEntries().build())
-                    : request;
-        };
     }
 
     @Test

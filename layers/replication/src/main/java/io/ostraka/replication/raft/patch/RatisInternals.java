@@ -1,7 +1,5 @@
 package io.ostraka.replication.raft.patch;
 
-import java.util.function.UnaryOperator;
-import java.util.concurrent.ExecutorService;
 import static io.ostraka.replication.raft.patch.PrivateNames.constant;
 import static io.ostraka.replication.raft.patch.PrivateNames.field;
 import static io.ostraka.replication.raft.patch.PrivateNames.finalSetter;
@@ -14,9 +12,11 @@ import java.io.UncheckedIOException;
 import java.lang.invoke.MethodHandle;
 import java.lang.invoke.VarHandle;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ExecutorService;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.UnaryOperator;
 import org.apache.ratis.proto.RaftProtos.RaftPeerRole;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftConfiguration;
