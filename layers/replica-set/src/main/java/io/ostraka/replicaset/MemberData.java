@@ -1,5 +1,6 @@
 package io.ostraka.replicaset;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.ReplicatedState;
 import java.util.List;
@@ -12,7 +13,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public interface MemberData {
     /** Returns a document of {@code admin.system.replset} by its {@code _id}. */
-    Optional<BsonDocument> find(BsonValue id);
+    Optional<RawDocument> findRaw(BsonValue id);
+
+    default Optional<BsonDocument> find(BsonValue id) {
+        return findRaw(id).map(RawDocument::toBson);
+    }
 
     /** Commits changes to {@code admin.system.replset} atomically. Even an empty write first waits for earlier ones. */
     void write(List<BsonDocument> upserts, List<BsonValue> deletedIds, Operation operation);

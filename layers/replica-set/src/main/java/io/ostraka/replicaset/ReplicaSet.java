@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import static io.ostraka.core.error.ErrorCode.NOT_YET_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.BackgroundScheduler;
@@ -63,6 +64,8 @@ public final class ReplicaSet {
             ReplicationLimits limits,
             SetOpening opening) {}
 
+    private record ParsedConfig(RawDocument stored, StoredConfig config) {}
+
     private final Parts parts;
     private final MemberCalls calls;
     private final SwitchingGroup group;
@@ -87,6 +90,7 @@ public final class ReplicaSet {
     private final long openedNanos;
     private volatile Optional<String> initiatedHost = Optional.empty();
     private volatile long electedAt;
+    private volatile ParsedConfig parsed;
 
     private ReplicaSet(Parts parts, MemberCalls calls, ReplicaGroup first, boolean maintenance) {
         standalone = new StandaloneMode(this, maintenance);
@@ -272,12 +276,22 @@ public final class ReplicaSet {
 
     Optional<StoredConfig> known() {
         try {
-            return known(parts.data());
+            return parts.data().findRaw(StoredConfig.ID).map(this::parse);
         } catch (StorageFailure e) {
             // The member must stop: it could neither answer hello nor hand over, and its heartbeats prevent an
             // election.
             throw e.isDamage() ? parts.engine().fail("Cannot read the replica set configuration", e) : e;
         }
+    }
+
+    /** Every poll between members reads the configuration several times, so it is parsed only when it has changed. */
+    private StoredConfig parse(RawDocument stored) {
+        ParsedConfig last = parsed;
+        if (last == null || !last.stored().equals(stored)) {
+            last = new ParsedConfig(stored, StoredConfig.of(stored.toBson()));
+            parsed = last;
+        }
+        return last.config();
     }
 
     private static Optional<StoredConfig> known(MemberData data) {

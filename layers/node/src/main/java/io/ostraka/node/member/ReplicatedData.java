@@ -1,5 +1,6 @@
 package io.ostraka.node.member;
 
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.apply.StateMachine;
@@ -27,8 +28,8 @@ import org.jspecify.annotations.NullMarked;
 record ReplicatedData(StateMachine state, Snapshots snapshots, Supplier<AtomicWrite> writer, HybridClock clock)
         implements MemberData {
     @Override
-    public Optional<BsonDocument> find(BsonValue id) {
-        return Lookup.setDocument(snapshots, id);
+    public Optional<RawDocument> findRaw(BsonValue id) {
+        return Lookup.rawSetDocument(snapshots, id);
     }
 
     @Override

@@ -127,10 +127,15 @@ public final class Lookup {
 
     /** Returns a document of {@code admin.system.replset}, in which a replica set keeps its own state. */
     public static Optional<BsonDocument> setDocument(Snapshots snapshots, BsonValue id) {
+        return rawSetDocument(snapshots, id).map(RawDocument::toBson);
+    }
+
+    /** Returns a {@link #setDocument} without decoding it. */
+    public static Optional<RawDocument> rawSetDocument(Snapshots snapshots, BsonValue id) {
         try (Snapshot snapshot = snapshots.open()) {
             return snapshot.find(Catalog.SET_CONFIG)
                     .flatMap(entry -> byId(snapshot, entry, KeyString.of(id)))
-                    .map(found -> found.document().toBson());
+                    .map(found -> found.document().compact());
         }
     }
 }
