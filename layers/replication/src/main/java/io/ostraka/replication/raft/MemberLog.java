@@ -62,7 +62,7 @@ public final class MemberLog {
     }
 
     /**
-     * Raises the commit index to an applied position, whose commit the log may not have recorded before a restart. No checkpoint
+     * Raises the commit index to an applied position, because the log does not record each commit. No checkpoint
      * can be created until the replay gets there, and a leader may need one to commit anything.
      */
     void markCommitted(LogPosition stored) {

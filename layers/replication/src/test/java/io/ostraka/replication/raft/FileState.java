@@ -27,6 +27,7 @@ final class FileState implements ReplicatedState {
     private final List<String> texts = new ArrayList<>();
     private final Set<String> prefetched = ConcurrentHashMap.newKeySet();
     private LogPosition applied;
+    private LogPosition highestApplied;
     private int restores;
     private int saves;
     private volatile Runnable preparation = () -> {};
@@ -77,6 +78,16 @@ final class FileState implements ReplicatedState {
     @Override
     public synchronized LogPosition applied() {
         return applied;
+    }
+
+    /** Stands for {@code ostraka.applied}, which survives a process crash. */
+    synchronized void setHighestApplied(LogPosition position) {
+        highestApplied = position;
+    }
+
+    @Override
+    public synchronized LogPosition highestApplied() {
+        return highestApplied == null ? applied : highestApplied;
     }
 
     @Override

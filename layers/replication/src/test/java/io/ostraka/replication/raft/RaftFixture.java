@@ -84,9 +84,20 @@ abstract class RaftFixture {
             watch();
         }
 
-        /** As after a kill: what the state has not written is lost, and comes from the log. */
+        /** As after a power cut: what the state has not written is lost, and comes from the log. */
         void reopen() {
-            state = new FileState(folder);
+            reopen(new FileState(folder));
+        }
+
+        /** As after a kill: the state also knows how far it had applied the log. */
+        void reopenAfterProcessCrash() {
+            FileState recovered = new FileState(folder);
+            recovered.setHighestApplied(state.applied());
+            reopen(recovered);
+        }
+
+        private void reopen(FileState recovered) {
+            state = recovered;
             group = RaftGroup.reopen(settings(), INCARNATION);
             watch();
         }

@@ -420,8 +420,8 @@ class RaftGroupTest extends RaftFixture {
         Node follower = all.stream().filter(node -> node != leader).findFirst().orElseThrow();
         until(() -> follower.state.texts().size() == 50);
         all.forEach(Node::stop);
-        follower.reopen();
-        assertThat(follower.state.texts()).hasSizeGreaterThan(40); // the last ones it may not know to be decided
+        follower.reopenAfterProcessCrash();
+        assertThat(follower.state.texts()).hasSize(50);
     }
 
     /** Ratis writes down who is in a group with its first entry, which comes with an election. */
