@@ -55,11 +55,11 @@ public final class Indexer {
 
     /** Returns the idents of the indexes whose entries stay. Every entry holds the record's key. */
     private Set<Integer> unaffected(CollectionEntry collection, RecordId id, RawDocument before, RawDocument after) {
+        Set<Integer> idents = new HashSet<>();
         if (collection.indexes().size() <= 1 || collection.relocates(id, after)) {
-            return Set.of();
+            return idents;
         }
         Optional<Set<FieldPath>> changed = ChangedPaths.between(before, after);
-        Set<Integer> idents = new HashSet<>();
         for (IndexEntry index : collection.indexes()) {
             index.checkWritable();
             if (changed.isPresent()
