@@ -1,8 +1,11 @@
 package io.ostraka.query.text;
 
 import java.util.Locale;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Supplier;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.apache.lucene.analysis.CharArraySet;
 import org.apache.lucene.analysis.ro.RomanianAnalyzer;
 import org.apache.lucene.analysis.snowball.SnowballFilter;
@@ -48,6 +51,12 @@ public enum Language {
     /** The version of stop words and stems, which keys of indexes depend on. */
     public static final String VERSION = Version.LATEST.major + "." + Version.LATEST.minor;
 
+    private static final Map<String, Language> BY_NAME_OR_CODE = Stream.of(values())
+            .flatMap(language ->
+                    Stream.of(Map.entry(word(language.name()), language), Map.entry(language.code, language)))
+            .distinct()
+            .collect(Collectors.toUnmodifiableMap(Map.Entry::getKey, Map.Entry::getValue));
+
     private final String code;
     private final Supplier<SnowballStemmer> stemmer;
     private final CharArraySet stopWords;
@@ -69,13 +78,12 @@ public enum Language {
 
     /** The language that is given by its name or its code, in any case. */
     public static Optional<Language> of(String nameOrCode) {
-        String lower = word(nameOrCode);
-        for (Language language : values()) {
-            if (word(language.name()).equals(lower) || language.code.equals(lower)) {
-                return Optional.of(language);
-            }
-        }
-        return Optional.empty();
+        return Optional.ofNullable(BY_NAME_OR_CODE.get(word(nameOrCode)));
+    }
+
+    /** Whether the stem of an ASCII word is known to start with the same letter. Dutch and Turkish stems, for example, may not. */
+    boolean keepsFirstLetter() {
+        return this == ENGLISH || this == NONE;
     }
 
     CharArraySet stopWords() {

@@ -5,6 +5,7 @@ import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.value.LongStrings;
 import io.ostraka.query.value.Substrings;
 import java.util.ArrayList;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashSet;
@@ -12,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.Consumer;
 
 /**
  * What {@code $text} asks for: some of its words, all of its phrases, and none of what is refused.
@@ -113,11 +113,13 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
     public final class Match {
         private final TextRules rules;
         private final Parts parts;
+        private final BitSet firstLetters;
         private final Map<Language, Words> byLanguage = new HashMap<>();
 
         private Match(TextRules rules) {
             this.rules = rules;
             parts = parts(rules);
+            firstLetters = Words.firstLetters(parts.stems);
         }
 
         /** Whether every document with an index entry for one of the stems matches, if it {@link #matchesPhrases}. */
@@ -149,7 +151,8 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 return Optional.empty();
             }
             boolean[] refused = new boolean[1];
-            boolean[] found = new boolean[1];
+            // Without sensitivity, a score shows that a word was found.
+            boolean[] found = {!caseSensitive && !diacriticSensitive};
             Map<String, Double> scores = new HashMap<>();
             rules.read(document, (text, weight, language) -> {
                 Words tokenizer = byLanguage.computeIfAbsent(
@@ -160,13 +163,10 @@ public record TextQuery(String search, Optional<String> language, boolean caseSe
                 }
                 // Sensitivity decides whether a document matches, but never changes its score.
                 TextScore score = new TextScore(parts.stems);
-                Consumer<String> match = stem -> found[0] |= parts.words.contains(stem);
-                if (caseSensitive || diacriticSensitive) {
-                    tokenizer.forEachStem(text, care(), match);
-                    tokenizer.forEachStem(text, Words.Care.NONE, score::count);
-                } else {
-                    tokenizer.forEachStem(text, Words.Care.NONE, match.andThen(score::count));
+                if (!found[0]) {
+                    tokenizer.forEachStem(text, care(), stem -> found[0] |= parts.words.contains(stem));
                 }
+                tokenizer.count(text, firstLetters, score);
                 score.addTo(scores, text, weight);
             });
             if (refused[0] || !found[0] || scores.isEmpty()) {

@@ -26,6 +26,11 @@ final class TextScore {
         this.stems = stems;
     }
 
+    /** Counts a word that has none of the stems. */
+    void countOther() {
+        words++;
+    }
+
     /** Counts the text's next word. */
     void count(String stem) {
         words++;

@@ -11,9 +11,11 @@ import java.io.InputStream;
 import java.io.InputStreamReader;
 import java.io.UncheckedIOException;
 import java.nio.charset.StandardCharsets;
+import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.lucene.analysis.CharArraySet;
@@ -34,6 +36,7 @@ final class Words {
 
     private static final int CHARACTERS_BETWEEN_CHECKS = 16_384;
 
+    private static final int ASCII_CHARACTERS = 128;
     private static final int LONG_WORD = 100_000;
     private static final long MAX_MOVED_CHARACTERS = 1L << 41;
     private static final Pattern RESIZED = Pattern.compile("[ãõëï]");
@@ -42,10 +45,16 @@ final class Words {
     /** Most of a text repeats a few thousand words. These limits keep them below a megabyte. */
     private static final int MAX_KNOWN_WORDS = 4_096;
 
-    private static final int MAX_KNOWN_LENGTH = 24;
+    private static final int SHORT_WORD = 24;
 
     private record Analyzed(String stem, boolean isStopWord) {}
 
+    private interface WordVisitor {
+        /** {@code plain} is true if the word has only ASCII letters and digits. */
+        void visit(int start, int end, boolean plain);
+    }
+
+    private final char[] lowerCaseWord = new char[SHORT_WORD];
     private final Map<Care, Map<String, Analyzed>> knownWords = new HashMap<>();
     private final Language language;
     private final TextRules rules;
@@ -62,34 +71,99 @@ final class Words {
 
     /** Passes on the stem of each word in order. A list of them could be 60 times as large as the text. */
     void forEachStem(String text, Care care, Consumer<String> action) {
-        scan(text, care, false, action);
+        Map<String, Analyzed> known = known(care);
+        scan(text, (start, end, _) -> {
+            Analyzed word = analyze(text.substring(start, end), care, known);
+            if (!word.isStopWord) {
+                action.accept(word.stem);
+            }
+        });
     }
 
     void forEachStemWithStopWords(String text, Care care, Consumer<String> action) {
-        scan(text, care, true, action);
+        Map<String, Analyzed> known = known(care);
+        scan(text, (start, end, _) -> action.accept(analyze(text.substring(start, end), care, known).stem));
     }
 
-    private void scan(String text, Care care, boolean withStopWords, Consumer<String> action) {
-        Map<String, Analyzed> known = knownWords.computeIfAbsent(care, _ -> new HashMap<>());
-        int start = -1;
-        for (int i = 0; i <= text.length(); ) {
-            int point = i < text.length() ? text.codePointAt(i) : ' ';
-            boolean within = isWithinWord(point, text, i, start);
-            if (within && start < 0) {
-                start = i;
-            } else if (!within && start >= 0) {
-                emit(text.substring(start, i), care, known, withStopWords, action);
-                start = -1;
+    /** Returns the ASCII characters with which a word can start if it has one of the stems. */
+    static BitSet firstLetters(Set<String> stems) {
+        BitSet letters = new BitSet();
+        for (String stem : stems) {
+            if (!stem.isEmpty() && stem.charAt(0) < ASCII_CHARACTERS) {
+                letters.set(stem.charAt(0));
             }
-            i += Character.charCount(point);
+        }
+        return letters;
+    }
+
+    /** Counts the words of a text. It skips stemming where the {@link #firstLetters} of the scored stems exclude a word. */
+    void count(String text, BitSet firstLetters, TextScore score) {
+        Map<String, Analyzed> known = known(Care.NONE);
+        scan(text, (start, end, plain) -> {
+            if (plain
+                    && end - start <= SHORT_WORD
+                    && language.keepsFirstLetter()
+                    && !firstLetters.get(toLowerCase(text.charAt(start)))) {
+                if (!isStopWord(text, start, end)) {
+                    score.countOther();
+                }
+                return;
+            }
+            Analyzed word = analyze(text.substring(start, end), Care.NONE, known);
+            if (!word.isStopWord) {
+                score.count(word.stem);
+            }
+        });
+    }
+
+    private boolean isStopWord(String text, int start, int end) {
+        for (int i = start; i < end; i++) {
+            lowerCaseWord[i - start] = toLowerCase(text.charAt(i));
+        }
+        return stopWords.contains(lowerCaseWord, 0, end - start);
+    }
+
+    /** Converts an ASCII letter, and keeps a digit. */
+    private static char toLowerCase(char plain) {
+        return (char) (plain | 0x20);
+    }
+
+    private static boolean isPlain(char c) {
+        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+    }
+
+    private void scan(String text, WordVisitor visitor) {
+        for (int i = 0; i < text.length(); ) {
+            int start = i;
+            while (i < text.length() && isPlain(text.charAt(i))) {
+                i++;
+            }
+            int plainEnd = i;
+            while (i < text.length() && isWithinWord(text.codePointAt(i), text, i, start)) {
+                i += Character.charCount(text.codePointAt(i));
+            }
+            if (i > start) {
+                count += i - start;
+                if (count >= CHARACTERS_BETWEEN_CHECKS) {
+                    count = 0;
+                    Cancellation.check();
+                }
+                visitor.visit(start, i, i == plainEnd);
+            }
+            if (i < text.length()) {
+                i += Character.charCount(text.codePointAt(i));
+            }
         }
     }
 
     /** An apostrophe between letters is part of a word, unless the index splits there. */
     private boolean isWithinWord(int point, String text, int at, int start) {
+        if (point == ' ') {
+            return false;
+        }
         if (point == '\'' || point == '\u2019') {
             return !rules.tokenization().splitsAtApostrophes(language)
-                    && start >= 0
+                    && at > start
                     && at + 1 < text.length()
                     && Character.isLetter(text.codePointAt(at + 1));
         }
@@ -99,24 +173,20 @@ final class Words {
                 || Character.getType(point) == Character.COMBINING_SPACING_MARK;
     }
 
-    private void emit(
-            String written, Care care, Map<String, Analyzed> known, boolean withStopWords, Consumer<String> action) {
-        count += written.length();
-        if (count >= CHARACTERS_BETWEEN_CHECKS) {
-            count = 0;
-            Cancellation.check();
-        }
+    private Map<String, Analyzed> known(Care care) {
+        return knownWords.computeIfAbsent(care, _ -> new HashMap<>());
+    }
+
+    private Analyzed analyze(String written, Care care, Map<String, Analyzed> known) {
         Analyzed word = known.get(written);
         if (word == null) {
             String lower = LongStrings.toLowerCase(written).replace('\u2019', '\'');
             word = new Analyzed(fold(stemmed(care.ofCase ? written : lower), care, rules), stopWords.contains(lower));
-            if (known.size() < MAX_KNOWN_WORDS && written.length() <= MAX_KNOWN_LENGTH) {
+            if (known.size() < MAX_KNOWN_WORDS && written.length() <= SHORT_WORD) {
                 known.put(written, word);
             }
         }
-        if (withStopWords || !word.isStopWord) {
-            action.accept(word.stem);
-        }
+        return word;
     }
 
     private String stemmed(String word) {
