@@ -166,15 +166,15 @@ public final class FilterBounds {
     private static Bounds test(ValueTest test, boolean single) {
         return switch (test) {
             case ValueTest.Compare(var comparison, var operand) -> compare(comparison, operand);
-            case ValueTest.In(var values, var patterns) -> {
+            case ValueTest.In in -> {
                 List<Interval> all = new ArrayList<>();
-                boolean exact = patterns.isEmpty();
-                for (BsonValue value : values) {
+                boolean exact = in.patterns().isEmpty();
+                for (BsonValue value : in.sortedValues()) {
                     Bounds bounds = compare(Comparison.EQUAL, value);
                     all.addAll(bounds.intervals.list());
                     exact &= bounds.exact;
                 }
-                patterns.forEach(pattern -> all.addAll(pattern(pattern).list()));
+                in.patterns().forEach(pattern -> all.addAll(pattern(pattern).list()));
                 yield new Bounds(Intervals.union(all), exact);
             }
             case ValueTest.Matches matches -> new Bounds(pattern(matches), false);

@@ -23,8 +23,9 @@ public record Interval(BsonValue low, boolean lowInclusive, BsonValue high, bool
         return new Interval(low, true, high, false);
     }
 
+    @SuppressWarnings("ReferenceEquality")
     public boolean isPoint() {
-        return lowInclusive && highInclusive && ValueOrder.equal(low, high);
+        return lowInclusive && highInclusive && (low == high || ValueOrder.equal(low, high));
     }
 
     public boolean isAll() {

@@ -34,8 +34,12 @@ public sealed interface ValueTest {
     /** {@code $in}: equal to one of the values, or matched by one of the patterns. */
     record In(List<BsonValue> values, List<Matches> patterns) implements ValueTest {
         public In {
-            values = List.copyOf(values);
+            values = values instanceof Operands ? values : new Operands(values);
             patterns = List.copyOf(patterns);
+        }
+
+        List<BsonValue> sortedValues() {
+            return ((Operands) values).sorted();
         }
     }
 

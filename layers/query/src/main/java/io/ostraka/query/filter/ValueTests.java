@@ -115,8 +115,7 @@ final class ValueTests {
     }
 
     private static CursorTest bySearch(ValueTest.In in) {
-        RawCursor[] sorted =
-                in.values().stream().sorted(ValueOrder.ORDER).map(RawCursor::of).toArray(RawCursor[]::new);
+        RawCursor[] sorted = in.sortedValues().stream().map(RawCursor::of).toArray(RawCursor[]::new);
         return value -> {
             int low = 0;
             int high = sorted.length - 1;

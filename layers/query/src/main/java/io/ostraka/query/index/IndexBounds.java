@@ -171,7 +171,9 @@ public record IndexBounds(List<IndexField> over, List<Intervals> fields, int bou
             return intervals.isNone() ? intervals : Intervals.ALL;
         }
         return Intervals.union(intervals.list().stream()
-                .map(point -> Interval.point(new BsonInt64(HashedValue.of(point.low(), version))))
+                .mapToLong(point -> HashedValue.of(point.low(), version))
+                .sorted()
+                .mapToObj(hash -> Interval.point(new BsonInt64(hash)))
                 .toList());
     }
 
