@@ -51,6 +51,11 @@ public final class ExpressionParser {
         return new ExpressionParser(List.of(), variables.values()).read(value);
     }
 
+    /** Reads an expression in which an enclosing operator binds further variables. */
+    public static Expression parse(BsonValue value, Variables variables, Set<String> bound) {
+        return new ExpressionParser(List.of(bound), variables.values()).read(value);
+    }
+
     /** Every operator there is, sorted. */
     public static List<String> names() {
         Set<String> names = new TreeSet<>(SpecialForms.TABLE.keySet());

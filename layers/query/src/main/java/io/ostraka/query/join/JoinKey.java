@@ -28,6 +28,7 @@ import org.jspecify.annotations.Nullable;
  *
  * @param local the input's field, or the value of the variable that an {@code $expr} compares
  * @param conditions the leading conditions that are the same for every input document
+ * @param comparisons the leading {@code $expr} conditions, if they only compare paths for equality
  * @param rest the stages to run on each document's candidates
  * @param narrows whether those stages can discard candidates, so that a query for one document might read fewer
  */
@@ -36,6 +37,7 @@ record JoinKey(
         FieldPath foreign,
         BiFunction<RawDocument, RunContext, List<BsonValue>> local,
         List<BsonDocument> conditions,
+        @Nullable BsonValue comparisons,
         List<RawDocument> rest,
         boolean narrows) {
     private static final Set<String> RESHAPING =
@@ -73,12 +75,17 @@ record JoinKey(
             Stage.Match.conditions(match)
                     .forEach(condition -> (names(condition, Set.of("$expr")) ? correlated : plain).add(condition));
         }
+        List<BsonValue> parts = correlated.stream()
+                .flatMap(condition -> conjuncts(condition.get("$expr")))
+                .toList();
         boolean narrows = !rest.stream().allMatch(each -> RESHAPING.contains(each.firstName()))
-                || correlated.stream()
-                                .flatMap(condition -> conjuncts(condition.get("$expr")))
-                                .count()
-                        > (stage.equality().isPresent() ? 0 : 1);
-        if (!correlated.isEmpty()) {
+                || parts.size() > (stage.equality().isPresent() ? 0 : 1);
+        BsonValue comparisons = !parts.isEmpty()
+                        && parts.stream()
+                                .allMatch(part -> operands(part).findAny().isPresent())
+                ? new BsonDocument("$and", new BsonArray(parts))
+                : null;
+        if (comparisons == null && !correlated.isEmpty()) {
             rest.addFirst(
                     RawDocument.of(new BsonDocument("$match", new BsonDocument("$and", new BsonArray(correlated)))));
         }
@@ -87,16 +94,17 @@ record JoinKey(
                         equality.foreign(),
                         (document, _) -> JoinValues.local(document, equality.local()),
                         plain,
+                        comparisons,
                         rest,
                         narrows))
-                .or(() -> correlated.stream()
-                        .flatMap(condition -> conjuncts(condition.get("$expr")))
+                .or(() -> parts.stream()
                         .flatMap(JoinKey::operands)
                         .flatMap(pair -> variable(stage, pair).stream()
                                 .map(value -> new JoinKey(
                                         FieldPath.of(pair.getFirst().substring(1)),
                                         (document, context) -> List.of(evaluate(value, document, context)),
                                         plain,
+                                        comparisons,
                                         rest,
                                         narrows)))
                         .findFirst())

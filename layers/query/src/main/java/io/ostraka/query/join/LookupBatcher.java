@@ -97,9 +97,8 @@ final class LookupBatcher implements DocumentStream {
                         stage.from().orElseThrow(), key, stage.outer().toLet(), input, context));
     }
 
-    /** Returns the stages that turn what was {@link #found} into matches. */
-    List<RawDocument> rest() {
-        return key.rest();
+    JoinKey key() {
+        return key;
     }
 
     /** Leaves all later documents to be looked up separately. */

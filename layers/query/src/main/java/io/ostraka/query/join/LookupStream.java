@@ -6,7 +6,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.expression.Variables;
-import io.ostraka.query.run.ChargedStream;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
@@ -38,7 +37,7 @@ public final class LookupStream extends RowStream {
     private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
-    private final BiFunction<List<RawDocument>, Variables, SubPipeline> parser;
+    private final CandidateStages candidateStages;
     private final Optional<LookupBatcher> ahead;
     private final DocumentStream input;
     private final RunContext context;
@@ -57,12 +56,20 @@ public final class LookupStream extends RowStream {
             RunContext context) {
         super(new Slots(), input);
         this.as = new FieldSetter(stage.as(), slots());
-        this.parser = parser;
+
         this.stage = stage;
         this.memory = new OperatorMemory("$lookup", context);
         this.context = context;
         ahead = LookupBatcher.of(stage, input, context);
         uncorrelatedStages = ahead.isPresent() ? 0 : UncorrelatedPrefix.length(stage);
+        candidateStages = new CandidateStages(
+                stage,
+                ahead.map(batcher -> batcher.key().comparisons()).orElse(null),
+                ahead.map(batcher -> batcher.key().rest())
+                        .orElse(stage.pipeline()
+                                .subList(uncorrelatedStages, stage.pipeline().size())),
+                parser,
+                context);
         this.input = ahead.isPresent() ? ahead.get() : input;
     }
 
@@ -134,21 +141,11 @@ public final class LookupStream extends RowStream {
     private DocumentStream open(RawDocument document) {
         Optional<List<RawDocument>> found =
                 uncorrelatedStages > 0 ? uncorrelated() : ahead.flatMap(LookupBatcher::found);
-        List<RawDocument> rest = ahead.isPresent()
-                ? ahead.get().rest()
-                : stage.pipeline().subList(uncorrelatedStages, stage.pipeline().size());
-        if (found.isPresent() && rest.isEmpty() && stage.let().isEmpty()) {
-            return DocumentStream.of(found.get());
-        }
         Map<String, BsonValue> let = Variables.evaluate(stage.let(), document, context);
-        Variables variables = stage.outer().with(let);
         if (found.isPresent()) {
-            return ChargedStream.ofPipeline(
-                    parser.apply(rest, variables).open(DocumentStream.of(found.get()), context),
-                    rest,
-                    variables.toLet(),
-                    context);
+            return candidateStages.open(found.get(), let);
         }
+        Variables variables = stage.outer().with(let);
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
         stage.equality()
                 .ifPresent(equality -> pipeline.add(sourceLength(pipeline), RawDocument.of(match(equality, document))));

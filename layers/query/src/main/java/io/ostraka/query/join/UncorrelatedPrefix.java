@@ -36,7 +36,7 @@ final class UncorrelatedPrefix {
         return length;
     }
 
-    private static boolean usesAny(RawDocument container, Set<String> variables) {
+    static boolean usesAny(RawDocument container, Set<String> variables) {
         for (RawCursor value = container.cursor(); value.next(); ) {
             if ((value.isDocument() || value.isArray())
                     ? usesAny(value.document(), variables)
