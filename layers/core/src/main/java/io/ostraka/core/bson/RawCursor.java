@@ -32,7 +32,9 @@ public final class RawCursor {
 
     /** A cursor that stands on a value of its own, named "". */
     public static RawCursor of(BsonValue value) {
-        RawCursor cursor = new RawBuilder(32).put("", value).build().cursor();
+        RawBuilder builder = new RawBuilder(32).put("", value);
+        // Only a buffer that has grown is worth trimming.
+        RawCursor cursor = (builder.size() < 32 ? builder.buildShortLived() : builder.build()).cursor();
         cursor.next();
         return cursor;
     }

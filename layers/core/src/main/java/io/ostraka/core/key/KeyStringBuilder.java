@@ -131,10 +131,29 @@ public final class KeyStringBuilder {
         bytes[length++] = (byte) (b ^ invert);
     }
 
-    private void put(byte[] from, int at, int count) {
+    private void reserve(int count) {
         if (bytes.length - length < count) {
             bytes = Arrays.copyOf(bytes, Math.max(bytes.length * 2, (length + count + 7) & -Long.BYTES));
         }
+    }
+
+    /** Appends a text and a closing zero, unless it contains a zero or is not ASCII. */
+    private boolean putAscii(String text) {
+        reserve(text.length() + 1);
+        for (int i = 0; i < text.length(); i++) {
+            char c = text.charAt(i);
+            if (c == 0 || c >= 0x80) {
+                return false;
+            }
+            bytes[length + i] = (byte) (c ^ invert);
+        }
+        length += text.length();
+        put(0);
+        return true;
+    }
+
+    private void put(byte[] from, int at, int count) {
+        reserve(count);
         for (int i = 0; i < count; i++) {
             bytes[length + i] = (byte) (from[at + i] ^ invert);
         }
@@ -160,19 +179,23 @@ public final class KeyStringBuilder {
             whole(((BsonNumber) value).longValue());
             type(value instanceof BsonInt32 ? KeyCode.INT32 : KeyCode.INT64);
         } else if (value instanceof BsonString text) {
-            byte[] utf8 = RawValues.utf8(text);
             put(KeyCode.STRING);
             type(KeyCode.PLAIN_STRING);
-            text(utf8, 0, utf8.length);
+            if (!putAscii(text.getValue())) {
+                byte[] utf8 = RawValues.utf8(text);
+                text(utf8, 0, utf8.length);
+            }
         } else if (value instanceof BsonDouble number) {
             real(number.getValue());
         } else if (value instanceof BsonDocument document && !(value instanceof EncodedValue)) {
             put(KeyCode.DOCUMENT);
             for (Map.Entry<String, BsonValue> field : document.entrySet()) {
-                byte[] name = field.getKey().getBytes(StandardCharsets.UTF_8);
                 put(ValueOrder.canonicalType(field.getValue().getBsonType()) + 2);
-                put(name, 0, name.length);
-                put(0);
+                if (!putAscii(field.getKey())) {
+                    byte[] name = field.getKey().getBytes(StandardCharsets.UTF_8);
+                    put(name, 0, name.length);
+                    put(0);
+                }
                 value(field.getValue());
             }
             put(0);

@@ -1,6 +1,8 @@
 package io.ostraka.query.expression;
 
 import io.ostraka.core.bson.Decoding;
+import io.ostraka.core.bson.EncodedArray;
+import io.ostraka.core.bson.EncodedDocument;
 import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.Views;
 import io.ostraka.query.run.OperatorMemory;
@@ -108,19 +110,24 @@ sealed class EvaluationMemory implements AutoCloseable permits Evaluation {
         long characters = 0;
         long encoded = 0;
         for (BsonValue argument : arguments) {
-            if (argument instanceof EncodedValue view) {
+            if (argument instanceof BsonString text) {
+                characters += text.getValue().length();
+            } else if (argument instanceof EncodedArray view) {
+                encoded += view.raw().size();
+            } else if (argument instanceof EncodedDocument view) {
                 encoded += view.raw().size();
             } else if (argument instanceof BsonArray array) {
                 elements += argument instanceof ConstantArray ? 0 : array.size();
             } else if (argument instanceof BsonDocument document) {
                 elements += document.size();
-            } else if (argument instanceof BsonString text) {
-                characters += text.getValue().length();
             }
         }
-        if (elements + characters + encoded / ValueSize.VALUE_BYTES < SMALL_OPERANDS) {
-            return;
+        if (elements + characters + encoded / ValueSize.VALUE_BYTES >= SMALL_OPERANDS) {
+            reserve(function, arguments, elements, characters, encoded);
         }
+    }
+
+    private void reserve(String function, BsonValue[] arguments, long elements, long characters, long encoded) {
         addWork(elements + (characters + encoded) / ValueSize.VALUE_BYTES);
         long perElement = switch (function) {
             case "$objectToArray" -> PAIR_HEAP_BYTES;

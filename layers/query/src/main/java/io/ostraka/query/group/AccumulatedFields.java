@@ -2,6 +2,7 @@ package io.ostraka.query.group;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.query.accumulator.Accumulator;
 import io.ostraka.query.accumulator.AccumulatorKind;
 import io.ostraka.query.accumulator.RankingAccumulator;
@@ -13,6 +14,7 @@ import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.Stage;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Function;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,13 +25,13 @@ public final class AccumulatedFields {
 
     private final List<Stage.Accumulated> fields;
     private final Evaluator[] inputs;
-    private final int[][] sortedBy;
-    private final RunContext context;
+    private final List<Function<PipelineRow, KeyString>> sortKeys;
 
     AccumulatedFields(List<Stage.Accumulated> fields, Slots slots, RunContext context) {
         this.fields = fields;
-        sortedBy = fields.stream().map(field -> field.order().slotsIn(slots)).toArray(int[][]::new);
-        this.context = context;
+        sortKeys = fields.stream()
+                .map(field -> field.order().keys(slots, context.collation()))
+                .toList();
         inputs = fields.stream()
                 .map(field -> new Evaluator(field.input(), slots, context))
                 .toArray(Evaluator[]::new);
@@ -58,7 +60,10 @@ public final class AccumulatedFields {
                 || !(field.input() instanceof Expression.Field || field.input().equals(ROOT))) {
             BsonValue value = input(index, row);
             accumulator.add(
-                    field.order().isEmpty() ? value : ranked(field, value, row.encode(sortedBy[index]), context));
+                    field.order().isEmpty()
+                            ? value
+                            : RankingAccumulator.pair(
+                                    sortKeys.get(index).apply(row).bytes(), value));
         }
     }
 

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.SWITCH_NO_BRANCH;
 import static io.ostraka.core.error.ErrorCode.location;
 
 import io.ostraka.core.bson.Decoding;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Views;
 import io.ostraka.core.error.CommandException;
@@ -146,12 +147,16 @@ public final class GroupExecutor implements BlockingStage {
     }
 
     private void accumulate(PipelineRow row) {
-        BsonValue id = id(row);
         if (partitions != null) {
-            partitions.addValues(id, fields, row);
+            partitions.addValues(id(row), fields, row);
             return;
         }
-        GroupState state = stateOf(id);
+        // A stored key is decoded only if it starts a group.
+        RawCursor stored = key.encoded(row);
+        GroupState state = stored == null ? stateOf(id(row)) : table.find(stored);
+        if (state == null) {
+            state = start(id(row));
+        }
         state.add(row, fields, context);
         account(state);
     }
@@ -210,12 +215,15 @@ public final class GroupExecutor implements BlockingStage {
 
     private GroupState stateOf(BsonValue id) {
         GroupState state = table.find(id);
-        if (state == null) {
-            state = new GroupState(Views.detach(id), group.fields(), context);
-            table.add(state);
-            bytes += 2L * state.key.length + GROUP_OVERHEAD_BYTES;
-            heapBytes += new ValueSize("$group").add(id).heapBytes() + state.key.length + GROUP_OVERHEAD_BYTES;
-        }
+        return state == null ? start(id) : state;
+    }
+
+    /** Adds the group that the table has just failed to find. */
+    private GroupState start(BsonValue id) {
+        GroupState state = new GroupState(Views.detach(id), group.fields(), context);
+        table.add(state);
+        bytes += 2L * state.key.length + GROUP_OVERHEAD_BYTES;
+        heapBytes += new ValueSize("$group").add(id).heapBytes() + state.key.length + GROUP_OVERHEAD_BYTES;
         return state;
     }
 

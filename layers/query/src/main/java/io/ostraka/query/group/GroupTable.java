@@ -1,5 +1,6 @@
 package io.ostraka.query.group;
 
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.query.collation.Collation;
@@ -33,7 +34,18 @@ final class GroupTable {
     /** Returns the group of an ID, or null. */
     @Nullable
     GroupState find(BsonValue id) {
-        probeHash = probe.clear().add(collation.fold(id), false).hash(seed);
+        probe.clear().add(collation.fold(id), false);
+        return findProbe();
+    }
+
+    @Nullable
+    GroupState find(RawCursor id) {
+        probe.clear().add(collation.fold(id), false);
+        return findProbe();
+    }
+
+    private @Nullable GroupState findProbe() {
+        probeHash = probe.hash(seed);
         for (int at = probeHash; ; at++) {
             GroupState group = entries[at & (entries.length - 1)];
             if (group == null || (group.hash == probeHash && probe.matches(group.key))) {

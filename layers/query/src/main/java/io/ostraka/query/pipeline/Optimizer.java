@@ -390,8 +390,8 @@ final class Optimizer {
         }
         boolean worthwhile = at < stages.size()
                 && switch (stages.get(at)) {
-                    case Stage.Unwind _,
-                            Stage.Lookup _,
+                    case Stage.Unwind _ -> !isGroupedAsRows(stages.subList(at, stages.size()));
+                    case Stage.Lookup _,
                             Stage.GraphLookup _,
                             Stage.WindowFields _,
                             Stage.Densify _,
@@ -406,5 +406,14 @@ final class Optimizer {
             fields.get().forEach(field -> kept.put(field, BsonBoolean.TRUE));
             stages.addAll(at, Pipeline.stage(new BsonDocument("$project", kept), Variables.NONE));
         }
+    }
+
+    /** Whether the documents reach a {@code $group} without being encoded. */
+    private static boolean isGroupedAsRows(List<Stage> stages) {
+        return stages.stream()
+                .dropWhile(stage ->
+                        stage instanceof Stage.Unwind || stage instanceof Stage.Match || stage instanceof Stage.Project)
+                .limit(1)
+                .anyMatch(Stage.Group.class::isInstance);
     }
 }

@@ -43,6 +43,7 @@ import java.util.Iterator;
 import java.util.List;
 import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
+import java.util.function.Function;
 import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
@@ -176,9 +177,9 @@ final class StageStreams {
 
     private static DocumentStream sorting(RowStream input, SortPattern by, long limit, RunContext context) {
         BoundedSort<RawDocument> sort = new BoundedSort<>(limit, DocumentForm.INSTANCE, context);
-        int[] keyFields = by.slotsIn(input.slots());
+        Function<PipelineRow, KeyString> keys = by.keys(input.slots(), context.collation());
         Consumer<PipelineRow> add = row -> {
-            KeyString key = by.keyOf(row.encode(keyFields), context.collation());
+            KeyString key = keys.apply(row);
             if (sort.admits(key)) {
                 RawDocument document = row.encode().compact();
                 sort.add(key, document, document.sizeWithMetadata());

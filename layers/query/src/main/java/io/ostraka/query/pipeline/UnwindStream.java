@@ -15,7 +15,6 @@ import io.ostraka.query.stage.Stage;
 import java.util.function.BooleanSupplier;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -23,6 +22,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 final class UnwindStream extends RowStream {
     private static final int CHECK_INTERVAL = 64;
+    private static final long NO_POSITION = -1;
 
     private final Stage.Unwind unwind;
     private final RowStream input;
@@ -57,7 +57,7 @@ final class UnwindStream extends RowStream {
                 if (position % CHECK_INTERVAL == 0) {
                     context.interruption().check();
                 }
-                return numbered(replaced(new PipelineRow(parent), elements.copy()), new BsonInt64(position++));
+                return numbered(replaced(new PipelineRow(parent), elements.copy()), position++);
             }
             parent = null;
             elements = null;
@@ -73,17 +73,17 @@ final class UnwindStream extends RowStream {
             arrayBytes = found == null ? 0 : found.valueSize();
             if (found == null || found.typeByte() == 0x0A || found.typeByte() == 0x06) {
                 if (unwind.keepsEmpty()) {
-                    return numbered(row, BsonNull.VALUE);
+                    return numbered(row, NO_POSITION);
                 }
             } else if (!found.isArray()) {
-                return numbered(row, BsonNull.VALUE);
+                return numbered(row, NO_POSITION);
             } else if (!found.document().isEmpty()) {
                 memory.hold(row.size());
                 parent = row;
                 elements = found.document().cursor();
                 position = continues.getAsBoolean() ? position : 0;
             } else if (unwind.keepsEmpty()) {
-                return numbered(replaced(row, null), BsonNull.VALUE);
+                return numbered(replaced(row, null), NO_POSITION);
             }
         }
     }
@@ -120,9 +120,9 @@ final class UnwindStream extends RowStream {
         }
     }
 
-    private PipelineRow numbered(PipelineRow row, BsonValue number) {
+    private PipelineRow numbered(PipelineRow row, long number) {
         if (index != null) {
-            index.set(row, RawCursor.of(number));
+            index.set(row, RawCursor.of(number == NO_POSITION ? BsonNull.VALUE : new BsonInt64(number)));
         }
         return row;
     }

@@ -22,10 +22,13 @@ import org.jspecify.annotations.Nullable;
 public final class PipelineRow {
     /** The new value of a field, in one form or both. */
     private static final class Change {
-        private static final Change REMOVED = new Change(null, null, 0, false);
+        private static final Change REMOVED = new Change(null, null, 0, 0, false);
 
         private @Nullable RawCursor encoded;
         private @Nullable BsonValue decoded;
+
+        /** The estimated size of the encoded field. */
+        private final long bytes;
 
         /** Orders the fields that are appended. */
         private final int sequence;
@@ -33,7 +36,9 @@ public final class PipelineRow {
         /** Whether it takes the position of the stored field, if there is one. */
         private final boolean inPlace;
 
-        private Change(@Nullable RawCursor encoded, @Nullable BsonValue decoded, int sequence, boolean inPlace) {
+        private Change(
+                @Nullable RawCursor encoded, @Nullable BsonValue decoded, long bytes, int sequence, boolean inPlace) {
+            this.bytes = bytes;
             this.encoded = encoded;
             this.decoded = decoded;
             this.sequence = sequence;
@@ -130,6 +135,12 @@ public final class PipelineRow {
         return value;
     }
 
+    /** Whether a stage has computed the field, so that {@link #find} would have to encode it. */
+    public boolean isDecoded(int slot) {
+        Change change = changeOf(slot);
+        return change != null && change.encoded == null;
+    }
+
     /** Returns a view of the whole document, for which a changed row is encoded. */
     public BsonValue whole() {
         if (whole == null) {
@@ -169,11 +180,12 @@ public final class PipelineRow {
 
     @SuppressWarnings("ReferenceEquality")
     private void change(int slot, @Nullable RawCursor encoded, @Nullable BsonValue value, long bytes) {
+        long size = bytes + slots.name(slot).length() + 2;
         Change old = changeOf(slot);
         changes()[slot] = old == null || old == Change.REMOVED
-                ? new Change(encoded, value, nextSequence++, old == null)
-                : new Change(encoded, value, old.sequence, old.inPlace);
-        addedBytes += bytes + slots.name(slot).length() + 2;
+                ? new Change(encoded, value, size, nextSequence++, old == null)
+                : new Change(encoded, value, size, old.sequence, old.inPlace);
+        addedBytes += size;
     }
 
     public void remove(int slot) {
@@ -194,25 +206,17 @@ public final class PipelineRow {
         if (changes == null) {
             return stored;
         }
-        long expected = addedBytes + (dropsOthers ? Math.min(stored.size(), 128) : stored.size());
+        long expected = dropsOthers ? Math.min(stored.size(), 128) : stored.size();
+        for (int slot = 0; slot < changes.length; slot++) {
+            Change change = changes[slot];
+            RawCursor replaced = dropsOthers ? null : found[slot];
+            if (change != null) {
+                expected += change.bytes - (replaced == null ? 0 : replaced.elementSize());
+            }
+        }
         RawBuilder out = new RawBuilder((int) Math.min(expected, OperatorMemory.STEP_BYTES));
         writeTo(out);
         return out.build().withMetadata(stored.metadata());
-    }
-
-    /** Returns a document with the metadata and at least the fields of these slots, in any order. */
-    public RawDocument encode(int[] wanted) {
-        if (changes == null) {
-            return stored;
-        }
-        RawBuilder out = new RawBuilder(64);
-        for (int slot : wanted) {
-            RawCursor field = find(slot);
-            if (field != null) {
-                out.value(slots.name(slot), field);
-            }
-        }
-        return out.buildShortLived().withMetadata(stored.metadata());
     }
 
     /** Appends the fields to the builder's open document. */

@@ -3,7 +3,6 @@ package io.ostraka.query.run;
 import io.ostraka.core.bson.RawCursor;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
-import java.util.Arrays;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -20,7 +19,16 @@ public final class Slots {
     private static final char REPLACEMENT_CHARACTER = 0xFFFD;
 
     @SuppressWarnings("ArrayRecordComponent")
-    private record Name(byte[] utf8, int slot, @Nullable Name next) {}
+    private record Name(byte[] utf8, int slot, @Nullable Name next) {
+        /** Names are too short to repay the range checks of {@code Arrays.equals}. */
+        boolean isAt(byte[] bytes, int start, int length) {
+            int same = 0;
+            while (same < length && same < utf8.length && utf8[same] == bytes[start + same]) {
+                same++;
+            }
+            return same == length && same == utf8.length;
+        }
+    }
 
     private final List<String> names = new ArrayList<>();
     private final Map<String, Integer> numbers = new HashMap<>();
@@ -66,7 +74,7 @@ public final class Slots {
         int start = field.nameOffset();
         int length = field.nameLength();
         for (Name name = buckets[bucket(length, bytes[start])]; name != null; name = name.next) {
-            if (Arrays.equals(name.utf8, 0, name.utf8.length, bytes, start, start + length)) {
+            if (name.isAt(bytes, start, length)) {
                 return name.slot;
             }
         }

@@ -12,12 +12,14 @@ import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.run.Metadata;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Set;
+import java.util.function.Function;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 
@@ -138,8 +140,18 @@ public record SortPattern(List<Part> parts) {
 
     /** A key whose unsigned bytes order documents as this pattern does. */
     public KeyString keyOf(RawDocument document, Collation collation) {
+        return keyOf(SortValues.of(parts, document, collation));
+    }
+
+    /** Prepares the keys of rows with these slots. */
+    public Function<PipelineRow, KeyString> keys(Slots slots, Collation collation) {
+        int[] fields =
+                parts.stream().mapToInt(part -> slots.of(part.path.first())).toArray();
+        return row -> keyOf(SortValues.of(parts, i -> row.find(fields[i]), row.metadata(), row::encode, collation));
+    }
+
+    private KeyString keyOf(RawCursor[] values) {
         KeyStringBuilder builder = KeyString.builder();
-        RawCursor[] values = SortValues.of(parts, document, collation);
         for (int i = 0; i < values.length; i++) {
             builder.add(values[i], parts.get(i).descending);
         }
@@ -154,14 +166,6 @@ public record SortPattern(List<Part> parts) {
             values.value(Integer.toString(i), found[i]);
         }
         return values.build();
-    }
-
-    /** Returns the slots of the fields that a key is made from. */
-    public int[] slotsIn(Slots slots) {
-        return parts.stream()
-                .mapToInt(part -> slots.of(part.path.first()))
-                .distinct()
-                .toArray();
     }
 
     /** The pattern as a document. */

@@ -7,11 +7,14 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.collation.Collation;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.function.IntFunction;
+import java.util.function.Supplier;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import org.bson.BsonNull;
 import org.bson.BsonUndefined;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Selects the values by which a document sorts. Paths through the same array take their values from the same element. */
 @NullMarked
@@ -26,23 +29,31 @@ final class SortValues {
 
     /** Returns one value for each part, with strings as collation keys. */
     static RawCursor[] of(List<SortPattern.Part> parts, RawDocument document, Collation collation) {
+        return of(
+                parts, i -> document.find(parts.get(i).path().first()), document.metadata(), () -> document, collation);
+    }
+
+    /** {@code fields} finds the top-level field of a part. Only paths through several arrays need the whole document. */
+    static RawCursor[] of(
+            List<SortPattern.Part> parts,
+            IntFunction<@Nullable RawCursor> fields,
+            RawDocument metadata,
+            Supplier<RawDocument> document,
+            Collation collation) {
         RawCursor[] values = new RawCursor[parts.size()];
         int throughArrays = 0;
         for (int i = 0; i < values.length; i++) {
             // A collation must not reorder the page tokens of a search.
-            Extreme extreme =
-                    new Extreme(parts.get(i).descending(), isMetadata(parts.get(i)) ? Collation.SIMPLE : collation);
-            extreme.walk(
-                    isMetadata(parts.get(i)) ? document.metadata() : document,
-                    parts.get(i).path(),
-                    0);
+            SortPattern.Part part = parts.get(i);
+            Extreme extreme = new Extreme(part.descending(), isMetadata(part) ? Collation.SIMPLE : collation);
+            extreme.at(isMetadata(part) ? metadata.find(part.path().first()) : fields.apply(i), part.path(), 0);
             values[i] = extreme.best;
             throughArrays += extreme.candidates > 1 ? 1 : 0;
         }
         if (throughArrays > 1) {
             new SortValues(parts, collation)
                     .inDocument(
-                            document,
+                            document.get(),
                             IntStream.range(0, values.length)
                                     .filter(i -> !isMetadata(parts.get(i)))
                                     .boxed()
@@ -136,16 +147,13 @@ final class SortValues {
         }
 
         private void walk(RawDocument document, FieldPath path, int part) {
-            RawCursor found = document.find(path.part(part));
-            if (found == null) {
-                offer(MISSING);
-            } else {
-                at(found, path, part);
-            }
+            at(document.find(path.part(part)), path, part);
         }
 
-        private void at(RawCursor found, FieldPath path, int part) {
-            if (part == path.length() - 1) {
+        private void at(@Nullable RawCursor found, FieldPath path, int part) {
+            if (found == null) {
+                offer(MISSING);
+            } else if (part == path.length() - 1) {
                 end(found);
             } else if (found.isDocument()) {
                 walk(found.document(), path, part + 1);
