@@ -62,7 +62,7 @@ build_program() {
 }
 
 build_bench() {
-  local now; now=$(stamp tests/{bench,workload}/{pom.xml,src/main})
+  local now; now=$(stamp {tests/{bench,workload},tools/junit}/{pom.xml,src/main})
   if is_current tests/bench/target "$now"; then return; fi
   rm -rf tests/bench/target
   maven -Pbench -pl tests/bench package

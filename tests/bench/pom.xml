@@ -13,6 +13,10 @@
   <dependencies>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-server</artifactId></dependency>
     <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-workload</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>io.ostraka</groupId><artifactId>ostraka-junit</artifactId><version>${project.version}</version></dependency>
+    <dependency><groupId>org.junit.jupiter</groupId><artifactId>junit-jupiter</artifactId><scope>compile</scope></dependency>
+    <dependency><groupId>org.junit.platform</groupId><artifactId>junit-platform-launcher</artifactId></dependency>
+    <dependency><groupId>info.picocli</groupId><artifactId>picocli</artifactId><version>${picocli.version}</version></dependency>
     <dependency><groupId>ch.qos.logback</groupId><artifactId>logback-classic</artifactId><version>${logback.version}</version></dependency>
     <dependency><groupId>org.mongodb</groupId><artifactId>mongodb-driver-sync</artifactId><version>${driver.version}</version></dependency>
     <dependency><groupId>org.hdrhistogram</groupId><artifactId>HdrHistogram</artifactId><version>${hdrhistogram.version}</version></dependency>

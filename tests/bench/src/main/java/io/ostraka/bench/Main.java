@@ -2,6 +2,7 @@ package io.ostraka.bench;
 
 import io.ostraka.bench.compare.BroadcastBench;
 import io.ostraka.bench.compare.CompareCommand;
+import io.ostraka.bench.compare.FeatureBench;
 import io.ostraka.bench.compare.HeadlineBench;
 import io.ostraka.bench.compare.OutagesBench;
 import io.ostraka.bench.compare.UniqueIdsBench;
@@ -19,17 +20,16 @@ import org.slf4j.LoggerFactory;
 /** {@code ./ostraka bench}. */
 public final class Main {
     private static final String HELP = """
-            Usage: ostraka bench headline DIR           the README's figures beside the MongoDB in DIR, as a table and a plot
+            Usage: ostraka bench all DIR [PATTERN] [OPTION ...]  every feature beside the MongoDB in DIR, worst first; see all --help
+                   ostraka bench headline DIR           the README's figures beside the MongoDB in DIR, as a table and a plot
                    ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: speed, memory, the loss of a host
-                   ostraka bench compare DIR [SHAPE [ORDERS [PATTERN]]]  48 workloads beside the MongoDB in DIR; SHAPE is member, replicas, shards, or insertion for shards in that layout
-                   ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB
+                   ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
                    ostraka bench pipelines DIR [SHAPE [DOCUMENTS [SEED...]]]  CPU time of random pipelines, beside MongoDB
                    ostraka bench standard DIR [SHAPE [RECORDS [SECONDS]]]  YCSB A to F and a TPC-C style mix, beside MongoDB
                    ostraka bench broadcast DIR [ROUNDS [CASES]]  requests for all shards, alone and beside writes, beside MongoDB or another release
                    ostraka bench ids [SECONDS [CLIENTS [BATCH ...]]]  inserts of string _ids beside inserts of ObjectIds, on three shards
                    ostraka bench outages DIR [hosts] [SEED ...]  a bystander during five kinds of overload, beside MongoDB or another release
-                   ostraka bench scripts DIR [SHAPE [ORDERS [PATTERN]]]  $where, $function, $accumulator and mapReduce, beside MongoDB
                    ostraka bench size DIR [CASE ...]   uncached, apply, stepdown, cold-stepdown, after-load
                    ostraka bench size DIR add [NAME=VALUE ...]        add a shard
                    ostraka bench size DIR spread [NAME=VALUE ...]     spread and reshard a collection that was loaded unsharded
@@ -51,8 +51,8 @@ public final class Main {
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         switch (what) {
             case "headline" -> HeadlineBench.run(rest);
-            case "compare", "concurrent", "generated", "pipelines", "standard", "scripts" ->
-                CompareCommand.run(what, rest);
+            case "all" -> System.exit(FeatureBench.run(rest));
+            case "concurrent", "generated", "pipelines", "standard" -> CompareCommand.run(what, rest);
             case "broadcast" -> BroadcastBench.run(rest);
             case "hosts" -> HostsBench.run(rest);
             case "ids" -> UniqueIdsBench.run(rest);

@@ -7,6 +7,7 @@ import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
+import java.net.URI;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -32,6 +33,8 @@ public final class ProcessCluster implements AutoCloseable {
     private List<String> memberOptions = List.of("--oplogSize", "990");
     private List<String> securityOptions = List.of();
     private String password = "";
+    private int consolePort;
+    private String uri = "";
 
     public ProcessCluster(Installation installation) throws IOException {
         this.installation = installation;
@@ -40,6 +43,20 @@ public final class ProcessCluster implements AutoCloseable {
     /** Makes later members size their oplog themselves. Otherwise it has MongoDB's least default size. */
     public void useDefaultOplog() {
         memberOptions = List.of();
+    }
+
+    /** Makes a later router serve the console, unless it is MongoDB's. */
+    public void serveConsole() throws IOException {
+        consolePort = runsMongodb() ? 0 : freePort();
+    }
+
+    public URI console() {
+        return URI.create("http://127.0.0.1:" + consolePort);
+    }
+
+    /** Returns the connection string of the router, or of the unsharded replica set. */
+    public String uri() {
+        return uri;
     }
 
     /** Gives later processes these options, and a user {@code root} with this password. */
@@ -64,8 +81,13 @@ public final class ProcessCluster implements AutoCloseable {
 
     /** Starts a config server and a router, and stops the balancer. */
     public Server startRouter() throws IOException {
-        Server router =
-                spawn("router", List.of("--configdb", "cfg/" + startReplicaSet("cfg", 1, List.of("--configsvr"))));
+        List<String> options =
+                new ArrayList<>(List.of("--configdb", "cfg/" + startReplicaSet("cfg", 1, List.of("--configsvr"))));
+        if (consolePort != 0) {
+            options.addAll(List.of("--http-port", Integer.toString(consolePort)));
+        }
+        Server router = spawn("router", options);
+        uri = routerUri("");
         if (!password.isEmpty()) {
             router.logIn(credentials());
         }
@@ -86,7 +108,8 @@ public final class ProcessCluster implements AutoCloseable {
     /** Starts an unsharded replica set, and returns its client. */
     public MongoClient startUnsharded(int members, String... options) throws IOException {
         String hosts = startReplicaSet("rs", members, List.of(options));
-        return connect(servers.getLast().uri(credentials(), hosts, "replicaSet=rs"));
+        uri = servers.getLast().uri(credentials(), hosts, "replicaSet=rs");
+        return connect(uri);
     }
 
     /** Returns the members' addresses, separated by commas. */
@@ -113,12 +136,14 @@ public final class ProcessCluster implements AutoCloseable {
     }
 
     private Server spawn(String name, List<String> options) throws IOException {
-        int port;
+        return spawn(name, freePort(), options);
+    }
+
+    private static int freePort() throws IOException {
         try (ServerSocket free = new ServerSocket(
                 NEXT_PORT.getAndUpdate(next -> next == 0 ? 0 : next + 1), 1, InetAddress.getLoopbackAddress())) {
-            port = free.getLocalPort();
+            return free.getLocalPort();
         }
-        return spawn(name, port, options);
     }
 
     Server spawn(String name, int port, List<String> options) throws IOException {
@@ -187,8 +212,13 @@ public final class ProcessCluster implements AutoCloseable {
         return servers.stream().mapToLong(Server::cpuMillis).sum() * 1_000_000;
     }
 
-    public boolean runsThisBuild() {
-        return installation.path().isEmpty();
+    /** Returns the servers' CPU time without that of their JIT compilers. */
+    public long requestCpuNanos() {
+        return servers.stream().mapToLong(Server::requestCpuNanos).sum();
+    }
+
+    public Installation installation() {
+        return installation;
     }
 
     public boolean runsMongodb() {

@@ -8,6 +8,7 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
 import java.io.File;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.net.InetAddress;
 import java.net.ServerSocket;
 import java.nio.charset.StandardCharsets;
@@ -15,9 +16,11 @@ import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.TimeUnit;
 import java.util.regex.Pattern;
 import java.util.stream.IntStream;
@@ -39,6 +42,8 @@ public final class Server implements AutoCloseable {
     private final List<String> options;
     private volatile Process process;
     private volatile MongoClient client;
+    private final Map<Path, Long> compilerNanos = new HashMap<>();
+    private final Set<Path> examinedThreads = new HashSet<>();
 
     /** Starts a host if the options have {@code --join}, a router with {@code --configdb}, and a member otherwise. Waits until it replies. */
     public Server(Installation installation, Path directory, int port, List<String> options) throws IOException {
@@ -131,6 +136,30 @@ public final class Server implements AutoCloseable {
 
     public long cpuMillis() {
         return process.info().totalCpuDuration().orElseThrow().toMillis();
+    }
+
+    /** Returns the CPU time without that of the JIT compilers. Not thread-safe. */
+    long requestCpuNanos() {
+        try {
+            for (Path task : Directories.list(proc("task"), ".*")) {
+                try {
+                    if (compilerNanos.containsKey(task)
+                            || (examinedThreads.add(task)
+                                    && Files.readString(task.resolve("comm")).contains(" CompilerThre"))) {
+                        compilerNanos.put(
+                                task,
+                                Long.valueOf(Files.readString(task.resolve("schedstat"))
+                                        .split(" ", 2)[0]));
+                    }
+                } catch (IOException _) {
+                    // The thread has ended.
+                }
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return CpuClock.nanos(process.pid())
+                - compilerNanos.values().stream().mapToLong(Long::longValue).sum();
     }
 
     /** Returns the CPU time of each live thread, by its ID and name. */

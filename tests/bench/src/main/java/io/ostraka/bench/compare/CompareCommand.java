@@ -6,8 +6,6 @@ import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Locale;
-import java.util.regex.Pattern;
-import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Runs the benchmarks that start Ostraka beside MongoDB. */
@@ -15,54 +13,32 @@ import org.jspecify.annotations.NullMarked;
 public final class CompareCommand {
     private CompareCommand() {}
 
-    /**
-     * Takes MongoDB's program directory, the shape, the number of orders, and a workload pattern or warm-up time. Several
-     * comma-separated sizes run on the same processes, so that only the first pass is cold.
-     */
+    /** Takes MongoDB's program directory, the shape, the number of documents, and a warm-up time or seeds. */
     public static void run(String benchmark, List<String> arguments) throws IOException {
         if (arguments.isEmpty()) {
             throw new IllegalArgumentException("Name the directory that contains MongoDB's mongod and mongos");
         }
         String shape = argument(arguments, 1, "member");
-        List<Integer> sizes = Stream.of(argument(arguments, 2, "100000").split(",", -1))
-                .map(Integer::valueOf)
-                .toList();
-        if (sizes.size() > 1 && !benchmark.equals("compare")) {
-            throw new IllegalArgumentException("Only compare takes several sizes");
-        }
+        int size = Integer.parseInt(argument(arguments, 2, "100000"));
         try (ProcessCluster ostraka = new ProcessCluster(Installation.THIS_BUILD);
                 ProcessCluster mongodb = new ProcessCluster(Installation.at(Path.of(arguments.getFirst())))) {
 
             Deployment ours = Deployment.start(ostraka, shape);
             Deployment theirs = Deployment.start(mongodb, shape);
-            for (int size : sizes) {
-                switch (benchmark) {
-                    case "concurrent" ->
-                        ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
-                    case "standard" ->
-                        new StandardComparison()
-                                .run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
-                    case "generated" -> new GeneratedComparison(ours, theirs).run(size, seeds(arguments));
-                    case "pipelines" -> new PipelineComparison(ours, theirs).run(size, seeds(arguments));
-                    case "scripts" ->
-                        new Comparison(ours, theirs)
-                                .runScripts(
-                                        size,
-                                        Pattern.compile(argument(arguments, 3, ""))
-                                                .asPredicate());
-                    default ->
-                        new Comparison(ours, theirs)
-                                .run(
-                                        size,
-                                        Pattern.compile(argument(arguments, 3, ""))
-                                                .asPredicate());
-                }
-                System.out.printf(
-                        Locale.ROOT,
-                        "Peak resident memory: %d MB against %d MB%n",
-                        ostraka.peakResidentMegabytes(),
-                        mongodb.peakResidentMegabytes());
+
+            switch (benchmark) {
+                case "concurrent" ->
+                    ConcurrentComparison.run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                case "standard" ->
+                    new StandardComparison().run(ours, theirs, size, Integer.parseInt(argument(arguments, 3, "60")));
+                case "generated" -> new GeneratedComparison(ours, theirs).runSeeds(size, seeds(arguments));
+                default -> new PipelineComparison(ours, theirs).run(size, seeds(arguments));
             }
+            System.out.printf(
+                    Locale.ROOT,
+                    "Peak resident memory: %d MB against %d MB%n",
+                    ostraka.peakResidentMegabytes(),
+                    mongodb.peakResidentMegabytes());
         }
     }
 

@@ -74,7 +74,7 @@ final class ConcurrentComparison {
         templates = Orders.range(0, 10_000, id -> Orders.order(id, size));
         on.createOrders("orders", "_id");
         on.createOrders("inserted", "_id");
-        var _ = Comparison.fill(on, "orders", size, id -> Orders.order(id, size));
+        var _ = on.fill("orders", size, id -> Orders.order(id, size));
     }
 
     static List<Figure> run(Deployment ostraka, Deployment mongodb, int size, int warmUpSeconds) {
@@ -108,8 +108,7 @@ final class ConcurrentComparison {
             while (side.inserted.get() < most) {
                 side.perform(Action.INSERT_100, side.seeds);
             }
-            Comparison.checkEqual(
-                    "inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue());
+            Answers.checkEqual("inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue());
         }
         return figures;
     }
@@ -156,7 +155,7 @@ final class ConcurrentComparison {
                 BsonInt32 customer = templates
                         .get(random.nextInt(Math.min(size, templates.size())))
                         .getInt32("customer");
-                Comparison.checkEqual(
+                Answers.checkEqual(
                         "find",
                         customer,
                         Objects.requireNonNull(on.orders()
@@ -166,7 +165,7 @@ final class ConcurrentComparison {
             }
             case INSERT_ONE -> on.collection("inserted").insertOne(newOrder(inserted.getAndIncrement()));
             case INCREMENT ->
-                Comparison.checkEqual(
+                Answers.checkEqual(
                         "$inc",
                         1L,
                         on.orders()
@@ -175,7 +174,7 @@ final class ConcurrentComparison {
                                         new Document("$inc", new Document("views", 1)))
                                 .getModifiedCount());
             case INSERT_100 ->
-                Comparison.checkEqual(
+                Answers.checkEqual(
                         "insertMany",
                         100,
                         on.insert("inserted", Orders.range(inserted.getAndAdd(100), 100, this::newOrder)));

@@ -8,6 +8,7 @@ import io.ostraka.bench.cluster.ProcessCluster;
 import java.io.IOException;
 import java.util.List;
 import java.util.Locale;
+import java.util.function.IntFunction;
 import org.bson.Document;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -20,6 +21,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 record Deployment(
         ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder, double startSeconds) {
+    private static final int LOAD_BATCH = 5_000;
+
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
         String[] cache = {"--wiredTigerCacheSizeGB", "1"};
 
@@ -35,7 +38,7 @@ record Deployment(
         Deployment deployment = new Deployment(
                 processes,
                 client,
-                shape.equals("shards") || shape.equals("insertion"),
+                isSharded(shape),
                 shape.equals("insertion") && !processes.runsMongodb(),
                 (System.nanoTime() - start) / 1e9);
         deployment.reset();
@@ -46,6 +49,10 @@ record Deployment(
                 deployment.startSeconds,
                 (System.nanoTime() - start) / 1e9);
         return deployment;
+    }
+
+    static boolean isSharded(String shape) {
+        return shape.equals("shards") || shape.equals("insertion");
     }
 
     /** Leaves an empty database. */
@@ -99,19 +106,15 @@ record Deployment(
                 .size();
     }
 
-    /** MongoDB can take hours for a pipeline on large data. Ostraka has no limit, so its time is never understated. */
-    int pipelineTimeoutSeconds() {
-        return processes.runsThisBuild() ? 0 : 90;
-    }
-
-    /** Selects MongoDB's query engine. */
-    void useClassicEngine(boolean classic) {
-        if (!processes.runsMongodb()) {
-            return;
+    /** Inserts documents and returns the nanoseconds spent waiting for the server. */
+    long fill(String collection, int count, IntFunction<RawBsonDocument> generator) {
+        long nanos = 0;
+        for (int from = 0; from < count; from += LOAD_BATCH) {
+            List<RawBsonDocument> batch = Orders.range(from, Math.min(LOAD_BATCH, count - from), generator);
+            long start = System.nanoTime();
+            Answers.checkEqual("load", insert(collection, batch), batch.size());
+            nanos += System.nanoTime() - start;
         }
-        processes
-                .members()
-                .forEach(member -> member.admin("{setParameter: 1, internalQueryFrameworkControl: '"
-                        + (classic ? "forceClassicEngine" : "trySbeRestricted") + "'}"));
+        return nanos;
     }
 }

@@ -17,7 +17,7 @@ import org.bson.BsonInt32;
 import org.bson.RawBsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Times queries on schemas, indexes and data that are drawn from a seed, and a few shapes that are hard to plan. */
+/** Times queries on schemas, indexes and data that are drawn from a seed. */
 @NullMarked
 final class GeneratedComparison {
     private static final int COLLECTIONS = 6;
@@ -42,13 +42,6 @@ final class GeneratedComparison {
                 .toList();
     }
 
-    void run(int size, List<Long> seeds) {
-        var _ = runSeeds(size, seeds);
-        List.of(ours, theirs).forEach(on -> HardQueries.load(on, size));
-        ours.processes().awaitIdle();
-        HardQueries.all(size).forEach(this::compare);
-    }
-
     /** Runs one pass for each seed, after a warm-up on other seeds, and returns the geometric mean of all queries. */
     Figure runSeeds(int size, List<Long> seeds) {
         for (int i = 1; i <= WARM_UP_COLLECTIONS; i++) {
@@ -64,7 +57,7 @@ final class GeneratedComparison {
                 Stream.generate(generator::query)
                         .filter(query -> send(theirs, parse(query)) >= 0)
                         .limit(QUERIES)
-                        .forEach(query -> figures.add(compare(query, List.of(query))));
+                        .forEach(query -> figures.add(compare(query)));
             }
             means.add(Figure.geometricMean(figures));
             System.out.printf(
@@ -86,7 +79,7 @@ final class GeneratedComparison {
             on.collection("generated").drop();
             on.shardOrders("generated", "_id");
             setup.forEach(command -> send(on, command));
-            Comparison.checkEqual("load", on.collection("generated").estimatedDocumentCount(), (long) size);
+            Answers.checkEqual("load", on.collection("generated").estimatedDocumentCount(), (long) size);
         }
         return generator;
     }
@@ -122,30 +115,29 @@ final class GeneratedComparison {
         }
     }
 
-    private Figure compare(String name, List<String> queries) {
-        List<RawBsonDocument> commands =
-                queries.stream().map(GeneratedComparison::parse).toList();
+    private Figure compare(String query) {
+        RawBsonDocument command = parse(query);
         List<Long> our = new ArrayList<>();
         List<Long> their = new ArrayList<>();
         for (long start = System.nanoTime();
                 our.size() < MIN_ROUNDS || System.nanoTime() - start < QUERY_NANOS + our.getFirst(); ) {
-            Comparison.checkEqual(name, time(ours, commands, our), time(theirs, commands, their));
+            Answers.checkEqual(query, time(ours, command, our), time(theirs, command, their));
         }
-        Figure figure = Figure.cost(name, "ms", Rounds.typical(our) / 1e6, Rounds.typical(their) / 1e6);
+        Figure figure = Figure.cost(query, "ms", Timing.typical(our) / 1e6, Timing.typical(their) / 1e6);
         System.out.printf(
                 Locale.ROOT,
                 "%6.2f %8.2f ms against %8.2f ms  %s%n",
                 figure.ratio(),
                 figure.ostraka(),
                 figure.mongodb(),
-                name);
+                query);
         return figure;
     }
 
-    private static List<Long> time(Deployment on, List<RawBsonDocument> commands, List<Long> times) {
+    private static long time(Deployment on, RawBsonDocument command, List<Long> times) {
         long start = System.nanoTime();
-        List<Long> answers = commands.stream().map(command -> send(on, command)).toList();
+        long answer = send(on, command);
         times.add(System.nanoTime() - start);
-        return answers;
+        return answer;
     }
 }

@@ -11,7 +11,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
-import java.util.Set;
+import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 
 /** {@code ostraka bench headline}: measures the README's figures beside one MongoDB, and writes their table and plot. */
@@ -19,13 +19,24 @@ import org.jspecify.annotations.NullMarked;
 public final class HeadlineBench {
     private static final Path OUTPUT = Path.of("target", "headline");
     private static final int WARM_UP_SECONDS = 30;
-    private static final Set<String> ORDER_WORKLOADS = Set.of(
+    private static final int CASE_MILLIS = 5_000;
+    private static final Map<String, String> TITLES = Map.of(
+            CaseRunner.LOAD,
+            "load 200,000 orders",
             "scan with a filter",
+            "full scan",
             "build a compound index",
+            "index build",
+            "$lookup",
             "$lookup",
             "updateMany",
+            "updateMany",
             "time series by hour",
-            "insert and read 25 MB of files");
+            "time series grouped by hour",
+            "write and read 10 MB of binaries",
+            "write and read large binaries",
+            "JavaScript in $function",
+            "JavaScript in $function");
 
     private final Path mongodb;
     private final List<Figure> figures = new ArrayList<>();
@@ -82,14 +93,20 @@ public final class HeadlineBench {
 
     private void shards(Deployment ours, Deployment theirs) throws IOException {
         figures.add(Figure.cost("Three shards: start of the cluster", "s", ours.startSeconds(), theirs.startSeconds()));
-        List<Figure> orders = new Comparison(ours, theirs).run(200_000, ORDER_WORKLOADS::contains);
-        add(orders, "unordered load", "Three shards: load 200,000 orders");
-        add(orders, "scan with a filter", "Three shards: full scan");
-        add(orders, "build a compound index", "Three shards: index build");
-        add(orders, "$lookup", "Three shards: $lookup");
-        add(orders, "updateMany", "Three shards: updateMany");
-        add(orders, "time series by hour", "Three shards: time series grouped by hour");
-        add(orders, "insert and read 25 MB of files", "Three shards: write and read large binaries");
+        List<Case> cases = Case.all().stream()
+                .filter(each -> TITLES.containsKey(each.name()))
+                .toList();
+        try (CaseRunner runner = new CaseRunner(ours, theirs, new Programs(List.of()), 0, CASE_MILLIS)) {
+            // The client's own warm-up would otherwise slow whichever side loads first.
+            var _ = runner.run(List.of(), 50_000);
+            runner.run(cases, 200_000)
+                    .forEach((name, sides) -> figures.add(Figure.cost(
+                            "Three shards: " + TITLES.get(name),
+                            "ms",
+                            sides.getFirst().warm(),
+                            sides.getLast().warm())));
+            Answers.checkEqual("failed cases", runner.failures(), List.of());
+        }
         addMemory("Three shards: peak memory", ours, theirs);
 
         figures.add(new GeneratedComparison(ours, theirs)
@@ -100,12 +117,6 @@ public final class HeadlineBench {
         add(mixes, "YCSB A", "Three shards: YCSB A, half updates");
         add(mixes, "YCSB C", "Three shards: YCSB C, only reads");
         add(mixes, "TPC-C style", "Three shards: TPC-C style transactions");
-
-        List.of(ours, theirs).forEach(Deployment::reset);
-        add(
-                new Comparison(ours, theirs).runScripts(20_000, "$function"::equals),
-                "$function",
-                "Three shards: JavaScript in $function");
     }
 
     private void add(List<Figure> measured, String name, String title) {

@@ -55,8 +55,7 @@ final class OrderEntry {
                         + "}, max: {w: {$maxKey: 1}}, toShard: 'shard" + shard + "'}");
             }
         }
-        var _ = Comparison.fill(
-                on,
+        var _ = on.fill(
                 name,
                 WAREHOUSES * perWarehouse,
                 i -> RawBsonDocument.parse(
@@ -92,8 +91,8 @@ final class OrderEntry {
     /** Throws unless all tables agree on the payments and orders. */
     void check() {
         Stream.of("warehouse", "district", "customer")
-                .forEach(name -> Comparison.checkEqual(name, sum(name, "paid"), sum("history", "paid")));
-        Comparison.checkEqual("orders", sum("district", "orders"), table("sale").countDocuments());
+                .forEach(name -> Answers.checkEqual(name, sum(name, "paid"), sum("history", "paid")));
+        Answers.checkEqual("orders", sum("district", "orders"), table("sale").countDocuments());
     }
 
     private long sum(String name, String field) {

@@ -13,7 +13,7 @@ import org.bson.RawBsonDocument;
 import org.bson.codecs.DocumentCodec;
 import org.jspecify.annotations.NullMarked;
 
-/** Generates the data set. A document depends only on its number. */
+/** Generates the data set. A document depends only on its number and a seed. */
 @NullMarked
 final class Orders {
     static final long EPOCH_MILLIS = 1_700_000_000_000L;
@@ -23,9 +23,13 @@ final class Orders {
 
     private Orders() {}
 
-    /** Returns an order of about 750 bytes, out of {@code total}. */
     static RawBsonDocument order(int id, int total) {
-        SplittableRandom random = new SplittableRandom(id);
+        return order(id, total, 0);
+    }
+
+    /** Returns an order of about 750 bytes, out of {@code total}. */
+    static RawBsonDocument order(int id, int total, long seed) {
+        SplittableRandom random = random(id, seed);
         RawBuilder order = new RawBuilder(1_200)
                 .put("_id", id)
                 .put("customer", random.nextInt(total / PER_CUSTOMER))
@@ -58,23 +62,27 @@ final class Orders {
                 .toByteArray());
     }
 
-    static RawBsonDocument customer(int id) {
-        SplittableRandom random = new SplittableRandom(id);
+    static RawBsonDocument customer(int id, long seed) {
+        SplittableRandom random = random(id, seed);
         return raw(new Document("_id", id)
                 .append("referrer", id / 4)
                 .append("region", random.nextInt(20))
-                .append("about", words(random, 8))
+                .append("about", "common " + words(random, 8))
                 .append(
                         "home",
                         new Document("type", "Point")
                                 .append("coordinates", List.of(random.nextDouble(10), random.nextDouble(40, 50)))));
     }
 
-    static RawBsonDocument reading(int id) {
+    static RawBsonDocument reading(int id, long seed) {
         return raw(new Document("_id", id)
                 .append("at", new BsonDateTime(EPOCH_MILLIS + id * 100L))
                 .append("sensor", id % 50)
-                .append("value", new SplittableRandom(id).nextInt(1_000)));
+                .append("value", random(id, seed).nextInt(1_000)));
+    }
+
+    private static SplittableRandom random(int id, long seed) {
+        return new SplittableRandom((seed << 32) + id);
     }
 
     static RawBsonDocument raw(Document document) {

@@ -61,13 +61,13 @@ final class PipelineComparison {
             PipelineGenerator generator = new PipelineGenerator(0);
             on.collection("generated").drop();
             on.shardOrders("generated", "_id");
-            var _ = Comparison.fill(on, "generated", size, id -> RawBsonDocument.parse(generator.document(id)));
+            var _ = on.fill("generated", size, id -> RawBsonDocument.parse(generator.document(id)));
             on.processes().awaitIdle();
         }
     }
 
     private Figure compare(String pipeline, int size) {
-        Comparison.checkEqual(pipeline, send(ours, pipeline), send(theirs, pipeline));
+        Answers.checkEqual(pipeline, send(ours, pipeline), send(theirs, pipeline));
         Figure figure = Figure.cost(pipeline, "ns", cpuNanos(ours, pipeline) / size, cpuNanos(theirs, pipeline) / size);
         System.out.printf(
                 Locale.ROOT,

@@ -3,6 +3,7 @@ package io.ostraka.bench.compare;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.Filters;
 import com.mongodb.client.model.Updates;
+import java.util.ArrayList;
 import java.util.Base64;
 import java.util.Objects;
 import java.util.SplittableRandom;
@@ -30,7 +31,7 @@ final class Ycsb {
         keys = new Zipf(size);
         next = new AtomicInteger(size);
         on.shardOrders("usertable", "_id");
-        var _ = Comparison.fill(on, "usertable", size, Ycsb::record);
+        var _ = on.fill("usertable", size, Ycsb::record);
     }
 
     private static String key(int number) {
@@ -65,17 +66,17 @@ final class Ycsb {
             var _ = records.find(Filters.eq(key(next.get() - 1 - keys.rank(random))))
                     .first();
         } else if (workload == 'E') {
-            var _ = Workload.checksum(
-                    records.find(Filters.gte("_id", key))
-                            .sort(new Document("_id", 1))
-                            .limit(random.nextInt(1, 101)),
-                    true);
+            Objects.requireNonNull(records.find(Filters.gte("_id", key))
+                    .sort(new Document("_id", 1))
+                    .limit(random.nextInt(1, 101))
+                    .into(new ArrayList<>())
+                    .getFirst());
         } else {
             if (!write || workload == 'F') {
                 Objects.requireNonNull(records.find(Filters.eq(key)).first());
             }
             if (write) {
-                Comparison.checkEqual(
+                Answers.checkEqual(
                         "update",
                         1L,
                         records.updateOne(Filters.eq(key), Updates.set("field" + random.nextInt(FIELDS), text(random)))
