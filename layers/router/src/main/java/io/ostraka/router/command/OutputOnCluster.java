@@ -145,7 +145,7 @@ final class OutputOnCluster implements OutputDestination {
     @Override
     public RawDocument update(Namespace target, List<RawDocument> statements, Operation command) {
         Fields fields = new Fields("update", target.database(), command.request(), Map.of("updates", statements));
-        return writes.update(UpdateRequest.parse(fields), true, command);
+        return writes.merge(UpdateRequest.parse(fields), command);
     }
 
     @Override

@@ -84,7 +84,7 @@ final class WriteCommands {
                 case ResolvedName.ConfigCollection _ -> config.update(request, operation);
                 case ResolvedName.View _ ->
                     writes.reject(request, ResolvedName.View.notWritable(request.namespace()), operation);
-                case ResolvedName.UserCollection _ -> writes.update(request, request.ordered(), operation);
+                case ResolvedName.UserCollection _ -> writes.update(request, operation);
             };
         }
     }

@@ -50,6 +50,8 @@ public final class BatchWriter {
     private final IndexedInserts indexedInserts;
     private final Map<Integer, CrossShardStatement> crossShard = new HashMap<>();
     private int refreshes;
+    /** Whether the statements of an ordered batch need their order only within each shard. */
+    private boolean shardsInParallel;
     /** Whether a shard has stopped at a statement that concerns other shards. */
     private boolean shardStopped;
     /** The value of {@code refreshes} when {@code staleKey} was fetched. */
@@ -85,6 +87,12 @@ public final class BatchWriter {
         try (backoff) {
             return writeAll();
         }
+    }
+
+    /** Like {@link #run}, for statements that are independent unless they write the same document. */
+    RawDocument runShardsInParallel() {
+        shardsInParallel = true;
+        return run();
     }
 
     private RawDocument writeAll() {
@@ -191,24 +199,28 @@ public final class BatchWriter {
         return statements.create() ? services.cache().orCreated(found, operation) : found;
     }
 
-    /** Sends the next run of statements that go to the same shard. */
+    /** Sends the next run of statements that go to the same shard, or each to one shard if those may work in parallel. */
     private void next() {
         int first = pending.first();
         switch (route(first)) {
             case Route.One one -> {
-                ShardBatch run = new ShardBatch(one.shard());
-                boolean goesOn = run.add(first, one.statement()) && !insertsEntries();
+                Map<ShardId, ShardBatch> run = new LinkedHashMap<>();
+                boolean goesOn = add(run, first, one) && !insertsEntries();
+                int length = 1;
                 for (Integer index = pending.higher(first); index != null && goesOn; index = pending.higher(index)) {
-                    goesOn = ((routing.globalIndexes().isEmpty() && !shardStopped)
-                                    || run.indexes().size() < INDEXED_RUN_LENGTH)
+                    goesOn = ((routing.globalIndexes().isEmpty() && !shardStopped) || length++ < INDEXED_RUN_LENGTH)
                             && route(index) instanceof Route.One more
-                            && more.shard().equals(one.shard())
-                            && run.add(index, more.statement());
+                            && (shardsInParallel || more.shard().equals(one.shard()))
+                            && add(run, index, more);
                 }
-                send(List.of(run));
+                send(List.copyOf(run.values()));
             }
             case Route other -> sendAlone(first, other);
         }
+    }
+
+    private static boolean add(Map<ShardId, ShardBatch> batches, int index, Route.One route) {
+        return batches.computeIfAbsent(route.shard(), ShardBatch::new).add(index, route.statement());
     }
 
     /** Sends all statements, those of one shard each at once. */
@@ -219,7 +231,7 @@ public final class BatchWriter {
             switch (route(index)) {
                 case Route.One one ->
                     // What does not fit goes in the next round.
-                    batches.computeIfAbsent(one.shard(), ShardBatch::new).add(index, one.statement());
+                    add(batches, index, one);
                 case Route other -> {
                     if (operation.isInTransaction() && !batches.isEmpty()) {
                         // The first error aborts the transaction, so earlier statements must have the chance to fail.

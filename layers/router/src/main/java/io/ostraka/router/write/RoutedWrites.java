@@ -31,11 +31,20 @@ public final class RoutedWrites {
         return new BatchWriter(services, namespace, statements, ordered, false, operation).run();
     }
 
-    public RawDocument update(UpdateRequest request, boolean ordered, Operation operation) {
+    public RawDocument update(UpdateRequest request, Operation operation) {
+        return updater(request, operation).run();
+    }
+
+    /** Runs the updates of a {@code $merge}, whose order matters only for the same document. */
+    public RawDocument merge(UpdateRequest request, Operation operation) {
+        return updater(request, operation).runShardsInParallel();
+    }
+
+    private BatchWriter updater(UpdateRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
         Statements statements = new UpdateStatements(
                 request.statements(), parser(request.let(), operation), router(operation), services.ids());
-        return new BatchWriter(services, namespace, statements, ordered, true, operation).run();
+        return new BatchWriter(services, namespace, statements, request.ordered(), true, operation);
     }
 
     public RawDocument delete(DeleteRequest request, Operation operation) {

@@ -84,6 +84,29 @@ class LargePipelineOutputTest {
                 .allSatisfy(group -> assertThat(group.get("ids")).isEqualTo(members(group.getInteger("_id"))));
     }
 
+    @ParameterizedTest
+    @ValueSource(strings = {"$_id", "$g"})
+    void mergeSendsEachShardOneRequestForABatch(String key) {
+        String target = "hashed" + key.substring(1);
+        new Admin(client).run(format("{shardCollection: 'output.%s', key: {_id: 'hashed'}}", target));
+        try (MongoClient shard = MongoClients.create(cluster.shardConnectionString(0))) {
+            long before = updateCommands(shard);
+
+            source.aggregate(pipeline(format("{$project: {_id: '%s', g: 1}}, {$merge: '%s'}", key, target)))
+                    .toCollection();
+
+            // There are three batches, and a shard can reject the first as stale.
+            assertThat(updateCommands(shard) - before).isBetween(3L, 6L);
+        }
+        assertThat(database.getCollection(target).countDocuments()).isEqualTo(key.equals("$g") ? GROUPS : DOCUMENTS);
+    }
+
+    private static long updateCommands(MongoClient shard) {
+        return shard.getDatabase("admin")
+                .runCommand(new Document("serverStatus", 1))
+                .getEmbedded(List.of("metrics", "commands", "update", "total"), Long.class);
+    }
+
     @Test
     void aFailedMergeEndsAfterItsCurrentBatch() {
         database.runCommand(Document.parse("{create: 'checked', validator: {_id: {$ne: 1500}}}"));
