@@ -81,6 +81,18 @@ class BulkOperationsTest {
         assertValid(shared, "batched");
     }
 
+    @Test
+    void anUnorderedBulkWriteKeepsTheOrderOfEachCollectionAndOfItsResults(SharedCluster shared) {
+        Document reply = shared.client().getDatabase("admin").runCommand(Document.parse("""
+   {bulkWrite: 1, ordered: false, nsInfo: [{ns: 'bulkOperations.left'}, {ns: 'bulkOperations.right'}], ops: [
+     {insert: 0, document: {_id: 1}}, {insert: 1, document: {_id: 1}}, {insert: 0, document: {_id: 1}},
+     {delete: 1, filter: {_id: 1}}, {insert: 0, document: {_id: 2}}, {insert: 1, document: {_id: 1}}]}"""));
+
+        assertThat(reply.get("cursor", Document.class).getList("firstBatch", Document.class))
+                .map(row -> row.get("idx") + ":" + row.get("n"))
+                .containsExactly("0:1", "1:1", "2:0", "3:1", "4:1", "5:1");
+    }
+
     private static int errors(MongoCollection<Document> collection, List<WriteModel<Document>> statements) {
         try {
             collection.bulkWrite(statements, new BulkWriteOptions().ordered(false));

@@ -66,8 +66,8 @@ public record BulkWriteRequest(
     /** One operation, converted to a statement of its command. */
     public record Op(Kind kind, Namespace namespace, RawDocument statement) {}
 
-    /** Consecutive operations that run as one command, starting at index {@code first}. */
-    public record Run(int first, Kind kind, Namespace namespace, List<RawDocument> statements) {}
+    /** Operations that run as one command, with their indexes in the request. */
+    public record Run(List<Integer> indexes, Kind kind, Namespace namespace, List<RawDocument> statements) {}
 
     public BulkWriteRequest {
         ops = List.copyOf(ops);
@@ -199,20 +199,27 @@ public record BulkWriteRequest(
         return statement;
     }
 
-    /** Groups consecutive inserts into one collection. With {@code errorsOnly}, it groups updates and deletes too. */
-    public List<Run> runs() {
+    /**
+     * Groups consecutive inserts into one collection. With {@code errorsOnly}, it groups updates and deletes too.
+     *
+     * @param stopsAtError whether operations on other collections also end a run. Each collection keeps its order anyway.
+     */
+    public List<Run> runs(boolean stopsAtError) {
         List<Run> runs = new ArrayList<>();
+        Map<Namespace, Run> latest = new HashMap<>();
         for (int i = 0; i < ops.size(); i++) {
             Op op = ops.get(i);
-            Run last = runs.isEmpty() ? null : runs.getLast();
+            Run last = stopsAtError && i > 0 ? runs.getLast() : latest.get(op.namespace);
             boolean together = last != null
                     && last.kind == op.kind
                     && last.namespace.equals(op.namespace)
                     && (op.kind == Kind.INSERT || errorsOnly);
             if (!together) {
-                last = new Run(i, op.kind, op.namespace, new ArrayList<>());
+                last = new Run(new ArrayList<>(), op.kind, op.namespace, new ArrayList<>());
                 runs.add(last);
+                latest.put(op.namespace, last);
             }
+            last.indexes.add(i);
             last.statements.add(op.statement);
         }
         return runs;

@@ -10,6 +10,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -53,13 +54,14 @@ public final class BulkWriteResults {
     public static BulkWriteResults of(BulkWriteRequest request, Runner runner, Operation operation) {
         BulkWriteResults results = new BulkWriteResults(request, operation);
         operation.writes().declareStatements(request.ops().size());
-        for (Run run : request.runs()) {
+        for (Run run : request.runs(results.stopsAtError())) {
             operation.checkAlive();
             if (results.stopped) {
                 break;
             }
             results.run(run, runner);
         }
+        results.rows.sort(Comparator.comparingInt(row -> row.find("idx").int32()));
         return results;
     }
 
@@ -79,7 +81,7 @@ public final class BulkWriteResults {
                 Map.of(run.kind().field(), run.statements()));
         List<Integer> numbers = new ArrayList<>();
         for (int i = 0; i < run.statements().size(); i++) {
-            numbers.add(operation.options().statement(run.first() + i));
+            numbers.add(operation.options().statement(run.indexes().get(i)));
         }
         Operation part = operation.part(
                 run.kind().command(),
@@ -100,7 +102,10 @@ public final class BulkWriteResults {
             for (int i = 0; i < run.statements().size() && !stopped; i++) {
                 BsonDocument error = failed.toReply();
                 error.remove("ok");
-                failed(run.first() + i, run.kind(), RetainedErrors.encode(error).toBson());
+                failed(
+                        run.indexes().get(i),
+                        run.kind(),
+                        RetainedErrors.encode(error).toBson());
             }
             return;
         }
@@ -136,9 +141,9 @@ public final class BulkWriteResults {
         }
         for (int i = 0; i < run.statements().size() && !stopped; i++) {
             if (errors.containsKey(i)) {
-                failed(run.first() + i, run.kind(), errors.get(i));
+                failed(run.indexes().get(i), run.kind(), errors.get(i));
             } else if (!request.errorsOnly()) {
-                done(run.first() + i, run.kind(), reply, upserted.get(i));
+                done(run.indexes().get(i), run.kind(), reply, upserted.get(i));
             }
         }
     }
@@ -179,7 +184,11 @@ public final class BulkWriteResults {
         row.putIfAbsent("errmsg", new BsonString("no message"));
         rows.add(RawDocument.of(row));
         count("nErrors", 1);
-        stopped = request.ordered() || operation.isInTransaction();
+        stopped = stopsAtError();
+    }
+
+    private boolean stopsAtError() {
+        return request.ordered() || operation.isInTransaction();
     }
 
     /**
