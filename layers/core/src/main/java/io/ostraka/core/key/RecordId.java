@@ -13,7 +13,7 @@ import org.bson.BsonValue;
  * primary assigns rising numbers, so a number alone identifies a record too. The ID's length can be read from its end,
  * which lets it follow an index key; see docs/internals/formats.md.
  */
-public final class RecordId implements Comparable<RecordId> {
+public final class RecordId implements Comparable<RecordId>, LazyRecordId {
     /** Bytes of a numbered id. */
     public static final int NUMBER_SIZE = 8;
 
@@ -82,6 +82,11 @@ public final class RecordId implements Comparable<RecordId> {
     /** Returns the number if there is no order key, and otherwise the bytes. */
     public BsonValue toBson() {
         return hasOrderKey() ? new BsonBinary(bytes) : new BsonInt64(number());
+    }
+
+    @Override
+    public RecordId resolve() {
+        return this;
     }
 
     public boolean hasOrderKey() {

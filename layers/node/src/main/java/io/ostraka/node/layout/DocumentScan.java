@@ -1,6 +1,7 @@
 package io.ostraka.node.layout;
 
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.key.LazyRecordId;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.storage.RecordScan;
 import org.jspecify.annotations.NullMarked;
@@ -15,6 +16,11 @@ public interface DocumentScan extends AutoCloseable {
 
     /** Returns the ID of the last document. It may have to be computed from the document. */
     RecordId id();
+
+    /** Like {@link #id}, for a caller that may not need it. The result stays valid after the scan has moved on. */
+    default LazyRecordId lazyId() {
+        return id();
+    }
 
     @Override
     void close();

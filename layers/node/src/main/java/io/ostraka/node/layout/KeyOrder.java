@@ -2,6 +2,7 @@ package io.ostraka.node.layout;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.check.CheckedMode;
+import io.ostraka.core.key.LazyRecordId;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.apply.Totals;
@@ -98,7 +99,12 @@ record KeyOrder(RecordOrder order) implements Layout {
 
             @Override
             public RecordId id() {
-                return RecordId.of(order.keyOf(last).bytes(), scan.number());
+                return lazyId().resolve();
+            }
+
+            @Override
+            public LazyRecordId lazyId() {
+                return new ComputedId(order, last, scan.number());
             }
 
             @Override
@@ -120,5 +126,28 @@ record KeyOrder(RecordOrder order) implements Layout {
     @Override
     public boolean hasEstimates() {
         return true;
+    }
+
+    /** Computing a hashed order key costs more than most queries spend on a document. */
+    private static final class ComputedId implements LazyRecordId {
+        private final RecordOrder order;
+        private final long number;
+        private RawDocument document;
+        private @Nullable RecordId id;
+
+        ComputedId(RecordOrder order, RawDocument document, long number) {
+            this.order = order;
+            this.document = document;
+            this.number = number;
+        }
+
+        @Override
+        public RecordId resolve() {
+            if (id == null) {
+                id = RecordId.of(order.keyOf(document).bytes(), number);
+                document = RawDocument.EMPTY;
+            }
+            return id;
+        }
     }
 }

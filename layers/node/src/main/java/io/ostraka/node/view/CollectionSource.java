@@ -168,7 +168,7 @@ public final class CollectionSource implements TailedSource {
             public Stored next() {
                 for (RawDocument document = scan.next(); document != null; document = scan.next()) {
                     if (test.test(sampler.examined(document))) {
-                        return new Stored(scan.id(), document);
+                        return new Stored(scan.lazyId(), document);
                     }
                 }
                 return null;

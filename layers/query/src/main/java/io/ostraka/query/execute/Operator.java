@@ -244,7 +244,7 @@ abstract class Operator implements Source.Walk<Row> {
             RawDocument found = sortKeys.map(
                             by -> Metadata.SORT_KEY.withArray(row.document(), by.valuesOf(row.document(), collation)))
                     .orElse(row.document());
-            return new Row(row.id(), forRouter ? Metadata.encode(found) : projector.apply(found));
+            return new Row(row.lazyId(), forRouter ? Metadata.encode(found) : projector.apply(found));
         }
     }
 }

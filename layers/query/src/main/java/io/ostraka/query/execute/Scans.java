@@ -41,7 +41,7 @@ final class Scans {
         @Override
         public Row next() {
             Source.Stored record = records.next();
-            return record == null ? null : new Row(record.id(), record.document());
+            return record == null ? null : new Row(record.lazyId(), record.document());
         }
 
         @Override

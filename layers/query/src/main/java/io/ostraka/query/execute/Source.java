@@ -2,6 +2,7 @@ package io.ostraka.query.execute;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.column.BlockCursor;
+import io.ostraka.core.key.LazyRecordId;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.index.IndexKeyRange;
@@ -17,7 +18,11 @@ import java.util.function.Predicate;
  */
 public interface Source {
     /** A record with its document. */
-    record Stored(RecordId id, RawDocument document) {}
+    record Stored(LazyRecordId lazyId, RawDocument document) {
+        public RecordId id() {
+            return lazyId.resolve();
+        }
+    }
 
     /** An entry of an index. The arrays belong to who receives it. */
     record Entry(byte[] key, byte[] typeBits, RecordId id) {}
