@@ -23,6 +23,9 @@ final class GroupState {
 
     private static final byte[] NO_KEY = {};
     private static final int FEW_ACCUMULATORS = 4;
+    /** The documents of a {@code $push} stay encoded, which takes a fraction of the heap. The others keep only numbers. */
+    private static final Set<String> COMBINING_VIEWS = Set.of("$push", "$sum", "$count", "$avg");
+
     private static final Set<String> PICKING = Set.of("$first", "$last");
 
     final BsonValue id;
@@ -99,9 +102,11 @@ final class GroupState {
     /** Merges a {@link #partial} whose values follow those added so far. */
     void combine(RawDocument partial) {
         for (int i = 0; i < accumulators.length; i++) {
-            // The documents of a $push stay encoded, which takes a fraction of the heap.
+
             String name = fields.get(i).name();
-            BsonValue gathered = isPush(fields.get(i)) ? Views.of(partial).get(name) : partial.get(name);
+            BsonValue gathered = COMBINING_VIEWS.contains(fields.get(i).kind().name())
+                    ? Views.of(partial).get(name)
+                    : partial.get(name);
             if (gathered == null || !gathered.isDocument()) {
                 throw notPartial();
             }

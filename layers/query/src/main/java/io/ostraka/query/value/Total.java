@@ -1,22 +1,31 @@
 package io.ostraka.query.value;
 
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.column.Column;
 import java.math.BigDecimal;
 import java.math.BigInteger;
-import org.bson.BsonBoolean;
 import org.bson.BsonDecimal128;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
-import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.types.Decimal128;
 
 /**
  * A sum whose whole numbers are exact, whose doubles carry their rounding error along, and whose type is the
  * widest of what came. One thread.
  */
 public final class Total {
+    private static final int LONG_DIGITS = 18;
+    private static final RawDocument NO_DECIMALS = new RawBuilder()
+            .put("m", new BsonDecimal128(Decimal128.POSITIVE_ZERO))
+            .put("n", false)
+            .put("s", BsonNull.VALUE)
+            .build();
+
     private BigInteger whole = BigInteger.ZERO;
     /** Integers that are not yet in {@code whole}. */
     private long pending;
@@ -137,29 +146,47 @@ public final class Total {
         return new BigDecimal(whole).add(new BigDecimal(real)).add(new BigDecimal(error));
     }
 
-    /** What it has gathered, for another one to combine. */
+    /** Returns the state for {@link #combine}. A group by many keys encodes and decodes one for each key and shard. */
     public BsonDocument toBson() {
-        carry();
-        return new BsonDocument("w", new BsonString(whole.toString()))
-                .append("l", BsonBoolean.valueOf(anyLong))
-                .append("r", new BsonDouble(real))
-                .append("e", new BsonDouble(error))
-                .append("d", BsonBoolean.valueOf(anyDouble))
-                .append("m", Arithmetic.toDecimal(decimal))
-                .append("n", BsonBoolean.valueOf(anyDecimal))
-                .append("s", special == null ? BsonNull.VALUE : special);
+        String integers = whole.signum() == 0
+                ? Long.toString(pending)
+                : whole.add(BigInteger.valueOf(pending)).toString();
+        RawBuilder state = new RawBuilder(96)
+                .put("w", integers)
+                .put("l", anyLong)
+                .put("r", real)
+                .put("e", error)
+                .put("d", anyDouble);
+        if (anyDecimal) {
+            state.put("m", Arithmetic.toDecimal(decimal))
+                    .put("n", true)
+                    .put("s", special == null ? BsonNull.VALUE : special);
+        } else {
+            state.elements(NO_DECIMALS);
+        }
+        return Views.of(state.build());
     }
 
+    /** Adds a result of {@link #toBson}, which is fastest as a view. */
     public void combine(BsonDocument other) {
-        whole = whole.add(new BigInteger(other.getString("w").getValue()));
-        anyLong |= other.getBoolean("l").getValue();
-        anyDouble |= other.getBoolean("d").getValue();
-        addDouble(other.getDouble("r").getValue());
-        error += other.getDouble("e").getValue();
-        anyDecimal |= other.getBoolean("n").getValue();
-        decimal = decimal.add(Arithmetic.toBigDecimal(other.get("m")), Arithmetic.DECIMAL);
-        if (!other.get("s").isNull()) {
-            special = special == null ? other.get("s") : Arithmetic.add(special, other.get("s"));
+        String integers = other.get("w").asString().getValue();
+        if (integers.length() <= LONG_DIGITS) {
+            addInteger(Long.parseLong(integers));
+        } else {
+            whole = whole.add(new BigInteger(integers));
+        }
+        anyLong |= other.get("l").asBoolean().getValue();
+        if (other.get("d").asBoolean().getValue()) {
+            anyDouble = true;
+            addDouble(other.get("r").asDouble().getValue());
+            error += other.get("e").asDouble().getValue();
+        }
+        if (other.get("n").asBoolean().getValue()) {
+            anyDecimal = true;
+            decimal = decimal.add(Arithmetic.toBigDecimal(other.get("m")), Arithmetic.DECIMAL);
+            if (!other.get("s").isNull()) {
+                special = special == null ? other.get("s") : Arithmetic.add(special, other.get("s"));
+            }
         }
     }
 }
