@@ -31,7 +31,7 @@ import org.jspecify.annotations.Nullable;
 
 /**
  * Reads ahead for an equality {@code $lookup} and queries the foreign collection once per batch, which saves scans and
- * network requests. The batch size doubles from one, so that a small limit returns quickly.
+ * network requests. The first batch holds a page of results and later ones double, so that a small limit returns quickly.
  */
 @NullMarked
 final class LookupBatcher implements DocumentStream {
@@ -56,7 +56,7 @@ final class LookupBatcher implements DocumentStream {
     private final Deque<Waiting> ahead = new ArrayDeque<>();
     private final OperatorMemory memory;
     private @Nullable Waiting current;
-    private int documents = 1;
+    private int documents = FEW_DOCUMENTS;
     private boolean stopped;
 
     /** An input document and its matches, which are null if they were not fetched. */

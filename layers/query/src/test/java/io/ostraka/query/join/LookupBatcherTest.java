@@ -21,6 +21,8 @@ import net.jqwik.api.Property;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 /** What many documents are joined with at once is what each is joined with alone. */
 class LookupBatcherTest {
@@ -79,10 +81,11 @@ class LookupBatcherTest {
         assertThat(join(documents, others, pipeline, context)).as(pipeline).containsExactlyInAnyOrderElementsOf(alone);
     }
 
-    @Test
-    void manyAskSeldom() {
+    @ParameterizedTest
+    @CsvSource({"10, 1", "5000, 10"})
+    void manyAskSeldom(int count, int queries) {
         List<RawDocument> documents = new ArrayList<>();
-        for (int i = 0; i < 5_000; i++) {
+        for (int i = 0; i < count; i++) {
             documents.add(RawDocument.of(new BsonDocument("_id", new BsonInt32(i))));
         }
         AtomicInteger asked = new AtomicInteger();
@@ -96,7 +99,7 @@ class LookupBatcherTest {
                 .open(DocumentStream.of(documents), CONTEXT.with(foreign))
                 .toList();
         assertThat(found).hasSameSizeAs(documents);
-        assertThat(asked).hasValueLessThan(20);
+        assertThat(asked).hasValue(queries);
     }
 
     /** What belongs to a batch may be more than is held; then each is looked up alone. */
