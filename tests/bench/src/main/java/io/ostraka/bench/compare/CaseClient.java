@@ -162,8 +162,12 @@ final class CaseClient implements AutoCloseable {
             }
             List<RawBsonDocument> replies = new ArrayList<>(List.of(reply));
             long received = 0;
+            long start = System.nanoTime();
             while (replies.getLast().get("cursor") instanceof BsonDocument cursor
                     && cursor.getNumber("id").longValue() != 0) {
+                if (System.nanoTime() - start > TIMEOUT.toNanos()) {
+                    throw new IllegalStateException("The cursor did not end in time");
+                }
                 BsonString collection =
                         new BsonString(cursor.getString("ns").getValue().split("\\.", 2)[1]);
                 received += enough == Long.MAX_VALUE
