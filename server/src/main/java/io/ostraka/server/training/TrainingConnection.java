@@ -40,14 +40,26 @@ final class TrainingConnection implements AutoCloseable {
     private static final List<String> SEQUENCES = List.of("documents", "updates", "deletes");
     private static final BsonDocument MAJORITY = new BsonDocument("w", new BsonString("majority"));
 
-    private final Link link;
+    private final String address;
     private final BsonDocument session;
+    private Link link;
     private long txnNumber;
     private @Nullable RawDocument clusterTime;
 
     TrainingConnection(String address, UUID sessionId) throws IOException {
-        link = new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM).connect(address, Duration.ofSeconds(5));
+        this.address = address;
+        link = connect(address);
         session = new BsonDocument("id", new BsonBinary(sessionId));
+    }
+
+    private static Link connect(String address) throws IOException {
+        return new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM).connect(address, Duration.ofSeconds(5));
+    }
+
+    /** Continues the session on a new connection. */
+    void reconnect() throws IOException {
+        link.close();
+        link = connect(address);
     }
 
     /** Runs a command, exhausts its cursor and returns the last reply. Writes are retryable where possible. */

@@ -9,6 +9,7 @@ import java.util.Collections;
 import java.util.List;
 import java.util.Objects;
 import java.util.function.IntFunction;
+import java.util.function.IntUnaryOperator;
 import java.util.random.RandomGenerator;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
@@ -28,14 +29,17 @@ final class TrainingRequests {
 
     private static final int KEYS = DOCUMENTS / 10;
     private static final int IDS_PER_CLIENT = 10_000_000;
-    private static final List<BsonDocument> TEMPLATES = readTemplates(1);
-    private static final List<BsonDocument> COMMON_TEMPLATES = readTemplates(32);
+    private static final List<BsonDocument> TEMPLATES = readTemplates(frequency -> frequency);
+    private static final List<BsonDocument> SINGLE_TEMPLATES = readTemplates(frequency -> frequency == 0 ? 1 : 0);
+    private static final List<BsonDocument> COMMON_TEMPLATES =
+            readTemplates(frequency -> frequency >= 32 ? frequency : 0);
     private static final BsonDocument DOCUMENT = BsonDocument.parse("""
             {_id: 0, account: 0, name: '#text', state: 'open', at: '#date', amount: '#id', rate: 0.5, paid: false,
              place: {town: '#text', note: null}, labels: ['#text', 'new'], version: 0,
              lines: [{product: '#key', count: 1, name: '#text'}, {product: '#key', count: 3, name: '#text'}]}""");
     private static final BsonDocument INCREMENT = BsonDocument.parse("{$inc: {version: 1}}");
     private static final BsonDocument MEASUREMENT = BsonDocument.parse("{at: '#date', source: '#key', value: '#id'}");
+    private static final BsonDocument PLACE = BsonDocument.parse("{at: '#point', name: '#text'}");
     private static final BsonString FILLER = new BsonString("text ".repeat(80));
 
     private final RandomGenerator random;
@@ -50,15 +54,16 @@ final class TrainingRequests {
         nextId = firstId;
     }
 
-    private static List<BsonDocument> readTemplates(int minFrequency) {
+    private static List<BsonDocument> readTemplates(IntUnaryOperator copies) {
         try (InputStream file = Objects.requireNonNull(TrainingRequests.class.getResourceAsStream("requests.txt"))) {
             return new String(file.readAllBytes(), UTF_8)
                     .lines()
                     .filter(line -> !line.startsWith("#"))
                     .map(line -> line.split(" ", 2))
-                    .filter(line -> Integer.parseInt(line[0]) >= minFrequency)
-                    .flatMap(line ->
-                            Collections.nCopies(Integer.parseInt(line[0]), BsonDocument.parse(line[1])).stream())
+                    .flatMap(
+                            line -> Collections.nCopies(
+                                    copies.applyAsInt(Integer.parseInt(line[0])), BsonDocument.parse(line[1]))
+                                    .stream())
                     .toList();
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -67,6 +72,11 @@ final class TrainingRequests {
 
     BsonDocument next() {
         return fill(TEMPLATES.get(random.nextInt(TEMPLATES.size())));
+    }
+
+    /** Returns the requests that are sent only once. */
+    List<BsonDocument> singles() {
+        return SINGLE_TEMPLATES.stream().map(this::fill).toList();
     }
 
     /** Returns one of the most frequent requests, which are all cheap. */
@@ -104,6 +114,7 @@ final class TrainingRequests {
             case "#new" -> document(nextId++);
             case "#few" -> array(5, _ -> generate("#new"));
             case "#batch" -> array(random.nextInt(10) == 0 ? 1_500 : 60, _ -> generate("#new"));
+            case "#places" -> array(50, _ -> place());
             case "#measurements" -> array(50, _ -> measurement());
             case "#updates" -> array(40, _ -> update(random.nextInt(DOCUMENTS)));
             case "#last" -> new BsonInt32(nextId - 1);
@@ -120,6 +131,10 @@ final class TrainingRequests {
                         new BsonDocument("account", new BsonInt32(id % KEYS))
                                 .append("version", new BsonDocument("$gte", new BsonInt32(0))))
                 .append("u", INCREMENT);
+    }
+
+    BsonDocument place() {
+        return fill(PLACE);
     }
 
     BsonDocument measurement() {

@@ -28,7 +28,10 @@ public final class TrainingWorkload {
     private static final int DIRECT_CLIENTS = 2;
     private static final int TRANSACTION_EVERY = 50;
     private static final int MAINTENANCE_EVERY = 200;
+    private static final int RECONNECT_EVERY = 50;
 
+    private static final String HANDSHAKE =
+            "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}";
     private static final List<String> ROUTED = List.of("plain", "byId", "byId", "byAccount", "byAccount");
     private static final List<String> DIRECT = List.of("plain");
     private static final BsonDocument TRANSFER =
@@ -90,8 +93,17 @@ public final class TrainingWorkload {
                     if (number < MIXED_CLIENTS && round % TRANSACTION_EVERY == 0) {
                         connection.transact(List.of(requests.fill(TRANSFER), requests.fill(TRANSFER), COMMIT.clone()));
                     }
+                    if (number > 0 && round % RECONNECT_EVERY == 0) {
+                        connection.reconnect();
+                        send(connection, HANDSHAKE);
+                    }
                     if (number == 0 && round % MAINTENANCE_EVERY == 0) {
                         maintain(connection, collections, round / MAINTENANCE_EVERY);
+                    }
+                }
+                if (number == 0) {
+                    for (BsonDocument request : requests.singles()) {
+                        send(connection, request);
                     }
                 }
             })));
@@ -116,7 +128,7 @@ public final class TrainingWorkload {
 
     private void prepare(TrainingConnection connection, TrainingRequests requests, List<String> collections)
             throws IOException {
-        send(connection, "{hello: 1, helloOk: true, client: {driver: {name: 'training', version: '1'}}}");
+        send(connection, HANDSHAKE);
         // The mongo image creates its root user before the first start.
         send(connection, "{createUser: 'training', pwd: 'training', roles: ['read']}");
         send(connection, "{usersInfo: 'training'}");
@@ -126,6 +138,7 @@ public final class TrainingWorkload {
             send(connection, "{enableSharding: 'training', primaryShard: 'shard0', $db: 'admin'}");
             send(connection, "{shardCollection: 'training.byId', key: {_id: 'hashed'}, $db: 'admin'}");
             send(connection, "{shardCollection: 'training.byAccount', key: {account: 'hashed'}, $db: 'admin'}");
+            send(connection, "{shardCollection: 'training.totals', key: {_id: 'hashed'}, $db: 'admin'}");
             send(connection, "{shardCollection: 'training.moved', key: {_id: 1}, $db: 'admin'}");
         }
         loaded.add("moved");
@@ -157,13 +170,19 @@ public final class TrainingWorkload {
         send(
                 connection,
                 "{createIndexes: 'places', indexes: [{key: {at: '2dsphere'}, name: 'at'}, {key: {name: 'text'}, name: 'name'}]}");
-        BsonDocument place = BsonDocument.parse("{at: '#point', name: '#text'}");
+
         send(
                 connection,
                 BsonDocument.parse("{insert: 'places'}")
                         .append(
                                 "documents",
-                                TrainingRequests.array(TrainingRequests.DOCUMENTS, _ -> requests.fill(place))));
+                                TrainingRequests.array(TrainingRequests.DOCUMENTS, _ -> requests.place())));
+        send(
+                connection,
+                "{create: 'validated', validator: {$jsonSchema: {required: ['state'], properties: {amount: {bsonType: 'int', minimum: 0}, lines: {items: {required: ['product']}}}}}}");
+        send(
+                connection,
+                "{createIndexes: 'validated', indexes: [{key: {labels: 1}, name: 'labels'}, {key: {name: 1, at: 1}, name: 'name'}]}");
     }
 
     /** Builds an index, writes pipeline output and migrates a chunk. */
