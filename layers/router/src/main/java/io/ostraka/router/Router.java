@@ -192,7 +192,7 @@ public final class Router implements AutoCloseable {
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
         MonitorCommands monitor =
-                new MonitorCommands(services, client, parts.process().host(), this::dispatcher);
+                new MonitorCommands(services, client, parts.process().host(), this::dispatcher, settings);
         commands.addAll(monitor.all());
         ResourceHistory resources = new ResourceHistory(parts.clock());
         commands.add(resources.command());

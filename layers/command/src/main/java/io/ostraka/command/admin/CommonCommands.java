@@ -1,5 +1,6 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
@@ -80,6 +81,7 @@ public final class CommonCommands {
                 sections(parts),
                 () -> parts.counters().get().usage().latencyHistograms()));
         all.add(DiagnosticData.command(parts.table(), parts.clock()));
+all.add(TenantUsage.command(() -> parts.counters().get().tenants(), parts.clock()));
         List<Parameters.Parameter> parameters = new ArrayList<>(new LogVerbosity(parts.hooks()).parameters());
         parameters.add(Parameters.Parameter.number(
                 "cursorTimeoutMillis",

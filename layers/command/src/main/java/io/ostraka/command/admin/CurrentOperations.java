@@ -132,8 +132,8 @@ public final class CurrentOperations {
         OperationStats examined = operation.examined();
         OperationDescription.unreportedShapeHash(operation)
                 .ifPresent(hash -> row.put(OperationDescription.FILTER_SHAPE_HASH, hash));
-        examined.cursor()
-                .ifPresent(cursor -> row.openDocument("cursor")
+        examined.tenant().ifPresent(tenant -> row.put("tenant", tenant.value()));
+examined.cursor().ifPresent(cursor -> row.openDocument("cursor")
                         .put("cursorId", cursor.id())
                         .put("noCursorTimeout", cursor.noTimeout())
                         .put(

@@ -1,5 +1,7 @@
 package io.ostraka.command.admin;
 
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
 
@@ -49,7 +51,10 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
     /** The setting that rejects a shape only for one user and application. It is stored as a list. */
     public static final String REJECT_FROM = "rejectFrom";
 
-    private static final String VISIBLE_FIELDS = "visibleFields";
+    /** The field that limits an entry of {@link #REJECT_FROM} to one tenant. */
+public static final String TENANT = "tenant";
+
+private static final String VISIBLE_FIELDS = "visibleFields";
 
     /** Removes an entry from {@link #REJECT_FROM}. */
     public static final String ACCEPT_FROM = "acceptFrom";
@@ -101,8 +106,7 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
                     case "reject" -> value.isBoolean();
                     case REJECT_FROM, ACCEPT_FROM ->
                         value instanceof BsonDocument client
-                                && Set.of("appName", "user").containsAll(client.keySet())
-                                && client.values().stream().allMatch(BsonValue::isString);
+                                && client.entrySet().stream().allMatch(Wanted::isClientField);
                     case "queryFramework" ->
                         value.isString() && FRAMEWORKS.contains(value.asString().getValue());
                     case "comment" -> true;
@@ -111,13 +115,16 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
                 if (!good) {
                     throw BAD_VALUE.because(
                             "'settings' accepts indexHints: [{ns: {db, coll}, allowedIndexes: […]}], reject: true or "
-                                    + "false, rejectFrom and acceptFrom: {appName, user}, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
+                                    + "false, rejectFrom and acceptFrom: {appName, user, tenant}, queryFramework: \"classic\" or \"sbe\", and comment; found %s: %s",
                             name, value);
                 }
             });
         }
 
-        private static boolean isHint(BsonValue hint) {
+        private static boolean isClientField(Map.Entry<String, BsonValue> field) {
+ return field.getKey().equals(TENANT) ? Tenant.of("", RawCursor.of(field.getValue())).isPresent() : Set.of("appName", "user").contains(field.getKey()) && field.getValue().isString(); }
+
+private static boolean isHint(BsonValue hint) {
             return hint instanceof BsonDocument document
                     && document.get("ns") instanceof BsonDocument ns
                     && ns.get("db") instanceof BsonString
@@ -177,9 +184,9 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
         BsonString none = new BsonString("");
         BsonDocument client = client(
                 value.asDocument().getString("appName", none).getValue(),
-                value.asDocument().getString("user", none).getValue());
+                value.asDocument().getString("user", none).getValue(), Optional.ofNullable(value.asDocument().get(TENANT)));
         BsonArray rejected = settings.getArray(REJECT_FROM, new BsonArray());
-        rejected.remove(client);
+        rejected.removeIf(entry -> ValueOrder.equal(entry, client));
         if (name.equals(REJECT_FROM)) {
             rejected.add(client);
         }
@@ -191,11 +198,18 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
     }
 
     /** Identifies a client for {@link #REJECT_FROM}. A name is empty if the client has none. */
-    public static BsonDocument client(String appName, String user) {
-        return new BsonDocument("appName", new BsonString(appName)).append("user", new BsonString(user));
-    }
+    public static BsonDocument client(String appName, String user, Optional<BsonValue> tenant) {
+ BsonDocument client = new BsonDocument("appName", new BsonString(appName)).append("user", new BsonString(user));
+ tenant.ifPresent(value -> client.append(TENANT, value));
+ return client; }
 
-    /** Stored as an array, because top-level field names cannot start with a dollar sign. */
+private static boolean rejects(BsonDocument settings, Client client, Optional<Tenant> tenant) {
+ String application = client.appName().orElse("");
+ BsonDocument anyTenant = client(application, client.userName(), Optional.empty());
+ BsonDocument ownTenant = client(application, client.userName(), tenant.map(Tenant::value));
+ return BsonBoolean.TRUE.equals(settings.get("reject")) || settings.getArray(REJECT_FROM, new BsonArray()).stream().anyMatch(entry -> entry.equals(anyTenant) || ValueOrder.equal(entry, ownTenant)); }
+
+/** Stored as an array, because top-level field names cannot start with a dollar sign. */
     BsonArray toStored() {
         return new BsonArray(stored);
     }
@@ -254,7 +268,7 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
     }
 
     /** Returns the request with its settings added, or empty if it has none. */
-    Optional<RawDocument> apply(String database, RawDocument request, Client client) {
+    Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
         if (byHash.isEmpty() || QueryRules.INTERNAL_DATABASES.contains(database)) {
             return Optional.empty();
         }
@@ -274,10 +288,8 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
             });
         }
         return settings(database, request).map(settings -> {
-            if (BsonBoolean.TRUE.equals(settings.get("reject"))
-                    || settings.getArray(REJECT_FROM, new BsonArray())
-                            .contains(client(client.appName().orElse(""), client.userName()))) {
-                throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
+            if (rejects(settings, client, tenant)) {
+throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
             }
             return carrying(request, settings);
         });

@@ -1,5 +1,6 @@
 package io.ostraka.command.cursor;
 
+import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.CURSOR_IN_USE;
 import static io.ostraka.core.error.ErrorCode.CURSOR_KILLED;
 import static io.ostraka.core.error.ErrorCode.CURSOR_NOT_FOUND;
@@ -152,6 +153,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         entry.take(id, operation);
         operation.examined().continues(new OperationStats.Cursor(id, entry.opened, entry.noTimeout));
         entry.shape.ifPresent(operation.examined()::setShape);
+entry.tenant.ifPresent(operation.examined()::setTenant);
         if (entry.inPlaceOfShards) {
             operation.examined().markInPlaceOfShards();
         }
@@ -292,6 +294,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final OptionalLong transaction;
         private final RawDocument opened;
         private final Optional<RequestShape> shape;
+private final Optional<Tenant> tenant;
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
@@ -318,6 +321,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
             this.opened = opener.request();
             shape = opener.examined().shape();
+tenant = opener.examined().tenant();
             this.noTimeout = noTimeout;
             timeLimited = limitsAllBatches(opener);
             nanosLeft = opener.deadline().nanosLeft();

@@ -1,5 +1,7 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.command.tenant.TenantFields;
+import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.CLUSTER_TIME_FAILS_RATE_LIMITER;
 import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
@@ -359,8 +361,9 @@ public final class Dispatcher {
                 client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options(), waiter);
         // Stateless commands such as hello must work without reading stored settings.
         boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
-        Optional<RawDocument> changed = ruled
-                ? rules.apply(own.database(), completed.orElse(sent), client).or(() -> completed)
+        boolean shaped = command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE);
+Optional<Tenant> tenant = shaped ? tenant(command, authorized, client) : Optional.empty();
+Optional<RawDocument> changed = ruled ? rules.apply(own.database(), completed.orElse(sent), client, tenant).or(() -> completed)
                 : completed;
         RawDocument body = changed.orElse(sent);
         GenericFields generic = changed.map(GenericFields::parse).orElse(own);
@@ -401,8 +404,8 @@ public final class Dispatcher {
             }
         });
         Fields fields = authorized.withBody(body);
-        if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
-            operation.examined().setShape(shape(command, fields, client));
+        if (shaped) { operation.examined().setShape(shape(command, fields, client));
+tenant.ifPresent(operation.examined()::setTenant);
         }
         if (fields.bool("help", false) && body.find("help") != null) {
             return help(command);
@@ -426,7 +429,19 @@ public final class Dispatcher {
         }
     }
 
-    /** A batch has the shape of its first statement. A router rewrites queries, so a shard takes the hash that it sends. */
+    /** A router splits and rewrites requests, so a shard takes the tenant that it sends. */
+private Optional<Tenant> tenant(Command<?> command, Fields fields, Client client) {
+ if (!client.ofCluster()) {
+   TenantFields tenants = rules.tenants();
+   return Advisory.STATISTICS.get(() -> tenants.tenantOf(command.name(), fields), Optional.empty());
+ }
+ RawCursor envelope = fields.body().find("$ostraka");
+ RawCursor sent = envelope == null ? null : envelope.document().find(ClusterProtocol.TENANT);
+ RawCursor value = sent == null ? null : sent.document().cursor();
+ return value != null && value.next() ? Tenant.of(value.name(), value) : Optional.empty();
+}
+
+/** A batch has the shape of its first statement. A router rewrites queries, so a shard takes the hash that it sends. */
     private static RequestShape shape(Command<?> command, Fields fields, Client client) {
         RawDocument body = fields.body();
         String database = fields.database();
@@ -607,6 +622,7 @@ public final class Dispatcher {
         Advisory.STATISTICS.run(() -> {
             counters.work().examined(operation);
             operation.examined().finished(took);
+operation.examined().tenant().ifPresent(tenant -> counters.tenants().add(tenant, !operation.client().ofCluster(), took - operation.waits().blockedNanos(), operation.startedNanos() + took));
             if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
                 latencies.accept(took);
             }

@@ -475,7 +475,7 @@ public final class Fields {
     }
 
     /** Returns the first document of a batch, or an empty one. It neither validates the batch nor marks it as read. */
-    RawDocument firstDocument(String name) {
+    public RawDocument firstDocument(String name) {
         List<RawDocument> sequence = sequences.get(name);
         if (sequence != null) {
             return sequence.isEmpty() ? RawDocument.EMPTY : sequence.getFirst();
@@ -484,4 +484,19 @@ public final class Fields {
         RawCursor first = array != null && array.isArray() ? array.document().cursor() : null;
         return first != null && first.next() && first.isDocument() ? first.document() : RawDocument.EMPTY;
     }
+
+
+/** Returns the documents of an array or sequence, without checking the field or marking it as read. */
+public List<RawDocument> peekDocuments(String name) {
+    List<RawDocument> sequence = sequences.get(name);
+    if (sequence != null) { return sequence; }
+    List<RawDocument> documents = new ArrayList<>();
+    RawCursor array = body.find(name);
+    if (array != null && array.isArray()) {
+        for (RawCursor element = array.document().cursor(); element.next(); ) {
+            documents.add(element.isDocument() ? element.document() : RawDocument.EMPTY);
+        }
+    }
+    return documents;
+}
 }

@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.core.bson.Counts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -23,6 +24,7 @@ public final class OpCounters {
     private final Map<String, Outcomes> commands = new ConcurrentHashMap<>();
     private final Usage usage = new Usage();
     private final WorkCounters work = new WorkCounters();
+private final TenantUsage tenants = new TenantUsage();
 
     private record Outcomes(LongAdder total, LongAdder failed) {}
 
@@ -31,7 +33,9 @@ public final class OpCounters {
         return usage;
     }
 
-    public WorkCounters work() {
+    public TenantUsage tenants() { return tenants; }
+
+public WorkCounters work() {
         return work;
     }
 

@@ -1,5 +1,7 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.command.tenant.TenantFields;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
@@ -17,7 +19,7 @@ public interface QueryRules {
 
     QueryRules NONE = new QueryRules() {
         @Override
-        public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
+        public Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
             return Optional.empty();
         }
 
@@ -26,9 +28,11 @@ public interface QueryRules {
     };
 
     /** Returns the request with its settings added, or empty if it has none. May throw QueryRejectedBySettings. */
-    Optional<RawDocument> apply(String database, RawDocument request, Client client);
+    Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant);
 
-    /** Throws UserWritesBlocked if user writes are blocked. */
+    default TenantFields tenants() { return TenantFields.NONE; }
+
+/** Throws UserWritesBlocked if user writes are blocked. */
     void checkWrite(String database);
 
     /**

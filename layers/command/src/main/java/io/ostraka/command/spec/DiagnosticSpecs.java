@@ -76,5 +76,8 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =
             CommandSpec.of("shardKeyReport", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
 
-    private DiagnosticSpecs() {}
+    /** Lists only the databases that the user may read. */
+public static final CommandSpec<Fields> TENANT_STATS = CommandSpec.of("tenantStats", admin("none", CONTROL).on(Scope.AUTHENTICATED));
+
+private DiagnosticSpecs() {}
 }

@@ -30,7 +30,7 @@ class QuerySettingsTest {
     void storedSettingsAreHashedAgainAndMerged() {
         QuerySettings settings = QuerySettings.of(OF_RELEASE_070);
 
-        assertThatThrownBy(() -> settings.apply("d", RawDocument.of(query(7)), Client.INTERNAL))
+        assertThatThrownBy(() -> settings.apply("d", RawDocument.of(query(7)), Client.INTERNAL, Optional.empty()))
                 .hasMessageContaining("rejected");
         assertThat(settings.byHash().values())
                 .map(row -> row.get("settings"))

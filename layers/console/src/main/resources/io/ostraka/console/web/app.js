@@ -7,6 +7,7 @@ import { balancerPage, operationsPage } from "./operations.js";
 import { collectionsPage, overviewPage } from "./overview.js";
 import { patch } from "./patch.js";
 import { queriesPage, shapePage } from "./queries.js";
+import { tenantsPage } from "./tenants.js";
 import { element, time } from "./view.js";
 
 const TICK_MILLIS = 250;
@@ -19,6 +20,7 @@ const SECTIONS = new Map([
   ["overview", overviewPage],
   ["collections", collectionsPage],
   ["queries", queriesPage],
+  ["tenants", tenantsPage],
   ["operations", operationsPage],
   ["members", membersPage],
   ["balancer", balancerPage],

@@ -45,6 +45,7 @@ public final class OperationStats {
 
     private volatile Optional<RawDocument> statement = Optional.empty();
     private volatile Optional<RequestShape> shape = Optional.empty();
+private volatile Optional<Tenant> tenant = Optional.empty();
 
     OperationStats(Clock clock) {
         waits = new Waits(clock);
@@ -68,7 +69,12 @@ public final class OperationStats {
         return shape;
     }
 
-    /** Returns the {@code queryShapeHash} to report. */
+    public void setTenant(Tenant named) { tenant = Optional.of(named); }
+
+/** Returns the tenant that the client's request names. A {@code getMore} has that of its cursor. */
+public Optional<Tenant> tenant() { return tenant; }
+
+/** Returns the {@code queryShapeHash} to report. */
     public Optional<String> shapeHash() {
         return Advisory.STATISTICS.get(() -> shape.flatMap(RequestShape::reportedHash), Optional.empty());
     }

@@ -37,7 +37,10 @@ public interface Permit {
         }
 
         @Override
-        public boolean hidesRows() {
+        public boolean mayRead(String database) { return true; }
+
+@Override
+public boolean hidesRows() {
             return false;
         }
 
@@ -84,6 +87,9 @@ public interface Permit {
 
     /** Whether the user has the {@code inprog} action, and so may see the clients and queries of others. */
     boolean mayListOperations();
+
+/** Whether the user has the {@code find} action on a whole database. */
+boolean mayRead(String database);
 
     /** Whether {@link #visible} can remove rows or fields. */
     boolean hidesRows();

@@ -13,8 +13,8 @@ import java.util.SequencedSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Orders the operations that wait for a core; see decision 47. Turns rotate among applications, within each among its
- * namespaces, and within each among its shapes. The caller supplies the time. Not thread-safe.
+ * Orders the operations that wait for a core; see decision 47. Turns rotate among applications, then among an application's
+ * tenants, their namespaces, and their shapes. The caller supplies the time. Not thread-safe.
  */
 @NullMarked
 final class TurnQueue {
@@ -57,7 +57,7 @@ final class TurnQueue {
             (one, other) -> Long.signum(one.job.arrivalNanos - other.job.arrivalNanos);
     private static final Comparator<Turn> FEWEST_TURNS = Comparator.comparingInt(turn -> turn.job.turns);
 
-    /** The root, an application, a namespace or a shape. */
+    /** The root, an application, a tenant, a namespace or a shape. */
     private static final class Group {
         final Map<Object, Group> children = new LinkedHashMap<>();
         int waiting;

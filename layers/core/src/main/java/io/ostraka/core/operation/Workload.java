@@ -1,5 +1,6 @@
 package io.ostraka.core.operation;
 
+import java.util.Optional;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
@@ -7,14 +8,14 @@ import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The group of operations with which one shares its turns on the cores. Routers forward the user and the application name, so
+ * The group of operations with which one shares its turns on the cores. Routers forward the user, the application name and the tenant, so
  * a shard sees those of the client.
  *
  * @param application the user and the application name
  * @param shape a hash of the {@link RequestShape}, or of the name of a command that has none
  */
 @NullMarked
-public record Workload(String application, String namespace, int shape) {
+public record Workload(String application, Optional<Tenant> tenant, String namespace, int shape) {
     public static Workload of(Operation operation) {
         RawDocument request = operation
                 .examined()
@@ -26,7 +27,7 @@ public record Workload(String application, String namespace, int shape) {
         Client client = operation.client();
         return new Workload(
                 // A user's name cannot contain the separator.
-                client.userName() + '\0' + client.appName().orElse(""),
+                client.userName() + '\0' + client.appName().orElse(""), operation.examined().tenant(),
                 operation.database() + "." + collection,
                 operation
                         .examined()
@@ -41,7 +42,8 @@ public record Workload(String application, String namespace, int shape) {
         return TimeSlice.isAbandoning(this);
     }
 
-    List<Object> path() {
-        return List.of(application, namespace, shape);
+    public Workload withoutTenant() { return new Workload(application, Optional.empty(), namespace, shape); }
+
+List<Object> path() { return List.of(application, tenant, namespace, shape);
     }
 }

@@ -1,5 +1,7 @@
 package io.ostraka.core.operation;
 
+import org.bson.BsonString;
+import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
@@ -21,7 +23,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Runs operations on one core under a manual clock. Each turn takes exactly its time. */
 class TurnQueueTest {
     private static final long SECOND = 1_000_000_000;
-    private static final Workload SCAN = new Workload("batch", "d.big", 1);
+    private static final Workload SCAN = workload("batch", "d.big", 1);
 
     private final TurnQueue queue = new TurnQueue();
     private final Map<TurnQueue.Job, Request> requests = new HashMap<>();
@@ -92,17 +94,17 @@ class TurnQueueTest {
 
     @Test
     void anApplicationGetsOneShareForAnyNumberOfConnectionsAndShapes() {
-        IntStream.range(0, 200).forEach(i -> repeat(new Workload("batch", "d.c" + i % 10, i), 50, false));
-        assertThat(turnsUntilEnd(new Request(new Workload("shop", "d.c1", 1), 10, 0)))
+        IntStream.range(0, 200).forEach(i -> repeat(workload("batch", "d.c" + i % 10, i), 50, false));
+        assertThat(turnsUntilEnd(new Request(workload("shop", "d.c1", 1), 10, 0)))
                 .isEqualTo(20);
     }
 
     @Test
     void withinAnApplicationNamespacesAndThenShapesTakeTurns() {
-        IntStream.range(0, 200).forEach(i -> repeat(new Workload("", "d.big", i % 3), 50, false));
-        assertThat(turnsUntilEnd(new Request(new Workload("", "d.small", 1), 10, 0)))
+        IntStream.range(0, 200).forEach(i -> repeat(workload("", "d.big", i % 3), 50, false));
+        assertThat(turnsUntilEnd(new Request(workload("", "d.small", 1), 10, 0)))
                 .isEqualTo(20);
-        assertThat(turnsUntilEnd(new Request(new Workload("", "d.big", 7), 10, 0)))
+        assertThat(turnsUntilEnd(new Request(workload("", "d.big", 7), 10, 0)))
                 .isEqualTo(40);
     }
 
@@ -121,13 +123,13 @@ class TurnQueueTest {
 
     @Test
     void aHolderOfLocksGoesFirstButLeavesEveryOtherTurn() {
-        IntStream.range(0, 100).forEach(i -> repeat(new Workload("app" + i, "d.c", 1), 50, false));
+        IntStream.range(0, 100).forEach(i -> repeat(workload("app" + i, "d.c", 1), 50, false));
         Request batch = new Request(SCAN, 3, 0);
         batch.holdsLocks = true;
         assertThat(turnsUntilEnd(batch)).isEqualTo(5);
 
         IntStream.range(0, 100).forEach(_ -> repeat(SCAN, 50, true));
-        assertThat(turnsUntilEnd(new Request(new Workload("shop", "d.c", 1), 1, 0)))
+        assertThat(turnsUntilEnd(new Request(workload("shop", "d.c", 1), 1, 0)))
                 .isLessThanOrEqualTo(2 * 102);
     }
 
@@ -205,7 +207,7 @@ class TurnQueueTest {
     @RepeatedTest(40)
     void aRequestThatCanFinishDoesSoWithinABound(RepetitionInfo repetition) {
         Random random = new Random(Seeds.fixed(1) + repetition.getCurrentRepetition());
-        List<Workload> workloads = List.of(SCAN, new Workload("batch", "d.big", 2), new Workload("shop", "d.c", 1));
+        List<Workload> workloads = List.of(SCAN, workload("batch", "d.big", 2), workload("shop", "d.c", 1));
         int[] costs = {1, 3, 20, 200, Integer.MAX_VALUE};
         long[] limits = {0, SECOND / 50, SECOND, 120 * SECOND};
         int clients = 1 + random.nextInt(20);
@@ -223,4 +225,15 @@ class TurnQueueTest {
         assertThat(turnsUntilEnd(request)).isLessThanOrEqualTo(bound);
         assertThat(request.job.turns).isEqualTo(cost);
     }
+
+
+private static Workload workload(String application, String namespace, int shape) { return new Workload(application, Optional.empty(), namespace, shape); }
+
+private static Workload ofTenant(String tenant, int shape) { return new Workload("api", Optional.of(Tenant.require("d", new BsonString(tenant))), "d.c", shape); }
+
+@Test
+void aTenantWithManyClientsAndShapesGetsOneShare() {
+    IntStream.range(0, 200).forEach(i -> repeat(ofTenant("large", i % 10), 50, false));
+    assertThat(turnsUntilEnd(new Request(ofTenant("small", 1), 10, 0))).isLessThanOrEqualTo(20);
+}
 }

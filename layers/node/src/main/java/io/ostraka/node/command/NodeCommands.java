@@ -177,7 +177,7 @@ public final class NodeCommands {
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member.set()));
         all.addAll(new ClusterSettingsCommands(
-                        member.rules(), !member.settings().guard().equals(PlacementGuard.OPEN), member::upgradeFormat)
+                        member.rules(), !member.settings().guard().equals(PlacementGuard.OPEN), member::formatVersion, member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }

@@ -1,5 +1,7 @@
 package io.ostraka.node.member;
 
+import io.ostraka.command.tenant.TenantFields;
+import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.admin.ClusterRules;
@@ -115,8 +117,8 @@ public final class StoredRules implements QueryRules {
     }
 
     @Override
-    public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
-        return all().apply(database, request, client);
+    public Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
+        return all().apply(database, request, client, tenant);
     }
 
     @Override
@@ -173,4 +175,8 @@ public final class StoredRules implements QueryRules {
             throw e;
         }
     }
+
+
+@Override
+public TenantFields tenants() { return all().tenants(); }
 }

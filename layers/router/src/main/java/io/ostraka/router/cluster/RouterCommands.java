@@ -94,6 +94,7 @@ final class RouterCommands {
                 AdminSpecs.GET_CLUSTER_PARAMETER.handle(this::showParameters),
                 AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
                 AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeSettings),
+AdminSpecs.CONFIGURE_TENANTS.handle(this::configureTenants),
                 ShardingSpecs.GET_SHARD_VERSION.handle(this::version),
                 ShardingSpecs.GET_DATABASE_VERSION.handle(
                         (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
@@ -144,7 +145,12 @@ final class RouterCommands {
         return reply;
     }
 
-    private BsonDocument blockWrites(Fields fields, Operation operation) {
+    private BsonDocument configureTenants(Fields fields, Operation operation) {
+ BsonDocument reply = changeSettings(fields, operation);
+ settings.tellOthers(operation);
+ return reply; }
+
+private BsonDocument blockWrites(Fields fields, Operation operation) {
 
         BsonDocument reply = changeSettings(fields, operation);
         settings.publishWriteBlock(operation);

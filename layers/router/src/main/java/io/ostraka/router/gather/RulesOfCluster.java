@@ -1,5 +1,7 @@
 package io.ostraka.router.gather;
 
+import io.ostraka.command.tenant.TenantFields;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.WriteBlock;
@@ -224,12 +226,16 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     @Override
-    public Optional<RawDocument> apply(String database, RawDocument request, Client client) {
-        return known().apply(database, request, client);
+    public Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
+        return known().apply(database, request, client, tenant);
     }
 
     @Override
     public void checkWrite(String database) {
         known().checkWrite(database);
     }
+
+
+@Override
+public TenantFields tenants() { return known().tenants(); }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.router.monitor;
 
+import io.ostraka.command.tenant.TenantUsage;
 import static io.ostraka.router.monitor.Replies.flag;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
@@ -40,7 +41,7 @@ final class ClusterOperations {
             "clusterResources",
             "clusterTraffic",
             "broadcastQueries",
-            "keyHeatMap",
+            "keyHeatMap", "tenantStats", TenantUsage.COMMAND,
             "listDirectShardClients",
             ResourceHistory.COMMAND,
             KeySamplesRequest.NAME);

@@ -1,5 +1,6 @@
 package io.ostraka.router.monitor;
 
+import io.ostraka.command.dispatch.QueryRules;
 import static io.ostraka.router.monitor.Replies.adminCommand;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
@@ -53,9 +54,13 @@ public final class MonitorCommands {
     private final String host;
     private final TrafficRecorder traffic;
     private final KeyRemedies remedies;
+private final Supplier<Dispatcher> dispatcher;
+private final QueryRules rules;
 
     public MonitorCommands(
-            ClusterServices services, ClusterClient client, String host, Supplier<Dispatcher> dispatcher) {
+            ClusterServices services, ClusterClient client, String host, Supplier<Dispatcher> dispatcher, QueryRules rules) {
+this.dispatcher = dispatcher;
+this.rules = rules;
         traffic = new TrafficRecorder(services.clock());
         remedies = new KeyRemedies(dispatcher, services.clock());
         this.services = services;
@@ -104,8 +109,8 @@ public final class MonitorCommands {
                 command(
                         DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMap.Request::parse),
                         (request, probe) -> new HeatMap(probe, probe.table(request.namespace()), request).build()),
-                command(
-                        DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
+                command(DiagnosticSpecs.TENANT_STATS.withParser(TenantStats.Request::parse), (request, probe) -> new TenantStats(probe, dispatcher.get()).build(request, rules.tenants(), host)),
+command(DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
                         this::broadcasts));
     }
 

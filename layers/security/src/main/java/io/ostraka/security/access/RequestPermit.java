@@ -89,7 +89,8 @@ public final class RequestPermit implements Permit {
         return List.copyOf(required);
     }
 
-    boolean readsWhole(String database) {
+    @Override
+public boolean mayRead(String database) {
         return held.allows("find", Resource.ofDatabase(database));
     }
 

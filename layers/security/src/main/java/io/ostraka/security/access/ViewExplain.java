@@ -16,7 +16,7 @@ public final class ViewExplain {
     public static RawDocument run(RawDocument request, RequestPermit permit, UnaryOperator<RawDocument> explain) {
         BsonString planOnly = new BsonString("queryPlanner");
         if (planOnly.equals(request.get("verbosity"))
-                || (request.get("$db") instanceof BsonString database && permit.readsWhole(database.getValue()))) {
+                || (request.get("$db") instanceof BsonString database && permit.mayRead(database.getValue()))) {
             return explain.apply(request);
         }
         // Only execution knows which names are views, and a join resolves its own only when it runs.

@@ -1,5 +1,8 @@
 package io.ostraka.node.command.maintenance;
 
+import io.ostraka.core.format.DataFormat;
+import io.ostraka.command.tenant.TenantFields;
+import java.util.function.IntSupplier;
 import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.admin.QuerySettings;
@@ -23,8 +26,10 @@ public final class ClusterSettingsCommands {
 
     private final StoredRules rules;
     private final boolean inCluster;
+private final IntSupplier format;
 
-    public ClusterSettingsCommands(StoredRules rules, boolean inCluster, Consumer<Operation> formatUpgrade) {
+    public ClusterSettingsCommands(StoredRules rules, boolean inCluster, IntSupplier format, Consumer<Operation> formatUpgrade) {
+this.format = format;
         this.rules = rules;
         this.inCluster = inCluster;
 
@@ -53,7 +58,8 @@ public final class ClusterSettingsCommands {
                 primaryOnly.apply(AdminSpecs.SET_CLUSTER_PARAMETER
                         .withParser(ClusterParameters::parse)
                         .handle(this::setParameter)),
-                AdminSpecs.GET_CLUSTER_PARAMETER
+                primaryOnly.apply(AdminSpecs.CONFIGURE_TENANTS.withParser(TenantFields.Change::parse).handle(this::configureTenants)),
+AdminSpecs.GET_CLUSTER_PARAMETER
                         .withParser(fields -> fields.own())
                         .handle((names, _) -> rules.read().shown(names)),
                 primaryOnly.apply(AdminSpecs.SET_USER_WRITE_BLOCK_MODE
@@ -71,7 +77,11 @@ public final class ClusterSettingsCommands {
         return change(now -> now.with(parameter), operation);
     }
 
-    private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
+    private BsonDocument configureTenants(TenantFields.Change wanted, Operation operation) {
+ DataFormat.TENANTS.require("configureTenants", format.getAsInt());
+ return change(now -> now.with(wanted), operation); }
+
+private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
         ClusterRules unused = rules.change(how, operation);
         return new BsonDocument();
     }
