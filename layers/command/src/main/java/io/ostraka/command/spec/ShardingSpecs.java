@@ -111,7 +111,9 @@ public final class ShardingSpecs {
             CommandSpec.of("movePrimary", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE), "moveprimary");
     public static final CommandSpec<Fields> MOVE_RANGE =
             CommandSpec.of("moveRange", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "moverange");
-    public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
+    public static final CommandSpec<Fields> MOVE_TENANT = CommandSpec.of("moveTenant", admin("enableSharding", WRITE));
+public static final CommandSpec<Fields> RELEASE_TENANT = CommandSpec.of("releaseTenant", admin("enableSharding", WRITE));
+public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
     public static final CommandSpec<Fields> REFINE_COLLECTION_SHARD_KEY = CommandSpec.of(
                     "refineCollectionShardKey",
                     admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),

@@ -168,9 +168,8 @@ public final class BalancerPolicy {
             String cause = switch (reason) {
                 case DRAINING -> from + " is draining";
                 case ZONE ->
-                    from + " is not in the zone '"
-                            + collection.zoneOf(chunk.range()).orElseThrow() + "'";
-                default -> "Data sizes differ by more than the chunk size";
+                    from + collection.zoneOf(chunk.range()).map(zone -> " is not in the zone '" + zone + "'").orElse(" is dedicated to a tenant");
+default -> "Data sizes differ by more than the chunk size";
             };
             return new Move(
                     collection,
@@ -197,20 +196,13 @@ public final class BalancerPolicy {
             };
         }
 
-        private boolean nobodyTakes(Optional<String> zone) {
-            return Stream.concat(state.shards().stream(), state.absent().stream())
-                    .noneMatch(shard -> shard.accepts(zone));
-        }
-
         /** A chunk of a zone that is on a shard where it must not stay. */
         private Optional<Move> leave(Optional<String> zone, Reason reason, Predicate<ClusterState.Shard> wrong) {
             for (ClusterState.Shard shard : state.shards()) {
                 if (wrong.test(shard) && !donors.contains(shard.id()) && chunks.count(zone, shard.id()) > 0) {
                     Optional<Chunk> chunk = of(zone, shard.id()).findFirst();
                     if (chunk.isPresent()) {
-                        // Better outside its zone than for ever where it must not stay.
-                        boolean anywhere = reason == Reason.DRAINING && nobodyTakes(zone);
-                        return least(anywhere ? Optional.empty() : zone).map(to -> move(chunk.get(), to, reason));
+                        return least(zone).map(to -> move(chunk.get(), to, reason));
                     }
                 }
             }

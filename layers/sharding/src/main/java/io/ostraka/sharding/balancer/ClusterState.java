@@ -31,14 +31,15 @@ public record ClusterState(List<Shard> shards, List<Collection> collections, Lis
      * @param zones the zones it belongs to
      * @param freeBytes its primary's free disk space above the reserve
      * @param maxMigrations how many ranges it can donate or receive at once
+     * @param dedicated whether it takes only the chunks of its zone
      */
-    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes, int maxMigrations) {
+    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes, int maxMigrations, boolean dedicated) {
         public Shard {
             zones = Set.copyOf(zones);
         }
 
         public Shard(ShardId id, boolean draining, Set<String> zones) {
-            this(id, draining, zones, Long.MAX_VALUE, 1);
+            this(id, draining, zones, Long.MAX_VALUE, 1, false);
         }
 
         /** A received chunk is written to both the log and the store. */
@@ -46,9 +47,9 @@ public record ClusterState(List<Shard> shards, List<Collection> collections, Lis
             return freeBytes >= 2 * collection.chunkBytes();
         }
 
-        /** Whether chunks of a zone may live here; chunks of no zone may live everywhere. */
+        /** Whether chunks of a zone may live here; chunks of no zone may live on any shard that is not dedicated. */
         boolean accepts(Optional<String> zone) {
-            return !draining && (zone.isEmpty() || zones.contains(zone.get()));
+            return !draining && zone.map(zones::contains).orElse(!dedicated);
         }
     }
 

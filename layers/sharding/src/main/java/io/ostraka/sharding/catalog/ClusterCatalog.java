@@ -156,16 +156,13 @@ public final class ClusterCatalog {
     /**
      * A shard that a user wants to give data to.
      *
-     * @throws io.ostraka.core.error.CommandException 70 ShardNotFound; 20 for one that is being emptied
+     * @throws io.ostraka.core.error.CommandException 70 ShardNotFound; IllegalOperation if it is draining or dedicated
      */
     public ShardRow taker(ShardId id) {
         ShardRow shard = shard(id);
-        if (shard.draining()) {
-            throw ILLEGAL_OPERATION.because(
-                    "Shard '%s' is draining and cannot receive data. Choose another shard, or run stopShardDraining.",
-                    id);
-        }
-        return shard;
+        shard.checkNotDraining();
+shard.checkNotDedicated();
+return shard;
     }
 
     public Optional<DatabaseRow> database(String name) {
@@ -226,11 +223,11 @@ public final class ClusterCatalog {
         });
     }
 
-    /** Runs a change while no database is being created, so that a shard gets none after it has started draining. */
-    public void betweenDatabaseCreations(Runnable change) {
+    /** Runs a change while no database is being created, so that a shard gets none once it is draining or dedicated. */
+    public <T> T betweenDatabaseCreations(Supplier<T> change) {
         databaseCreation.writeLock().lock();
         try {
-            change.run();
+            return change.get();
         } finally {
             databaseCreation.writeLock().unlock();
         }
@@ -248,7 +245,7 @@ public final class ClusterCatalog {
     private ShardId leastUsed() {
         List<DatabaseRow> databases = databases();
         return shards().stream()
-                .filter(shard -> !shard.draining())
+                .filter(shard -> shard.takes(Optional.empty()))
                 .map(ShardRow::id)
                 .min(Comparator.comparingLong((ShardId id) -> databases.stream()
                                 .filter(row -> row.primary().equals(id))

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import java.util.ArrayList;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -49,7 +50,10 @@ public final class GlobalIndexCatalog {
                         .document();
             }
             CollectionPlacement placement = catalog.require(namespace);
-            catalog.store().commit(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next)));
+            List<CatalogStore.Change> changes = new ArrayList<>(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next)));
+for (StoredGlobalIndex index : indexes) {
+  if (row.globalIndexes().stream().anyMatch(former -> former.entries().equals(index.entries()) && !former.zone().equals(index.zone()))) { index.zoneRange().ifPresent(changes::add); } }
+catalog.store().commit(changes);
             if (publishes) {
                 catalog.remember(placement.with(CollectionRow.of(next)));
             }

@@ -1,5 +1,7 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.GlobalIndex;
@@ -52,11 +54,19 @@ public record GlobalOption(Optional<String> zone) {
                 .orElse(BsonBoolean.TRUE);
     }
 
-    /** Returns the shards that may hold entries. Throws if the cluster cannot have such an index. */
+    /** Throws if the collection cannot have a new index with this option. */
+public void check(ClusterCatalog catalog, Namespace collection) {
+ if (zone.isEmpty() && ZoneGuard.isZoned(catalog, collection)) { throw zoneRequired(collection); }
+ var _ = eligibleShards(catalog); }
+
+public static CommandException zoneRequired(Namespace collection) {
+ return ErrorCode.INVALID_OPTIONS.because("'%s' has zones, and a global index would store its values on every shard. Give global or globalUniqueIndexes the value {zone: \"NAME\"}.", collection); }
+
+/** Returns the shards that may hold entries. Throws if the cluster cannot have such an index. */
     public List<ShardId> eligibleShards(ClusterCatalog catalog) {
         List<ShardId> shards = catalog.shards().stream()
                 .filter(shard ->
-                        !shard.draining() && zone.map(shard.zones()::contains).orElse(true))
+                        shard.takes(zone) && !shard.isDedicated())
                 .map(ShardRow::id)
                 .toList();
         if (shards.isEmpty()) {

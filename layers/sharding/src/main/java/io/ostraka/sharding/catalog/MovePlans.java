@@ -179,7 +179,7 @@ public final class MovePlans {
     /** Validates a migration, and returns the shard that owns its range. */
     private ShardId donor(CollectionRow collection, BsonDocument min, BsonDocument max, ShardId to) {
         Namespace namespace = collection.namespace();
-        var _ = catalog.shard(to);
+        ShardRow recipient = catalog.shard(to);
         CollectionPlacement placement = catalog.require(namespace);
         ShardKey key = placement.row().key();
         if (!placement.row().uuid().equals(collection.uuid())
@@ -197,6 +197,8 @@ public final class MovePlans {
         }
         if (!from.equals(to)) {
             catalog.collection(namespace).ifPresent(MovePlans::checkEnabled);
+// A group's members must be able to gather on one shard before they can move into their zone.
+if (ColocationGroup.of(catalog, namespace).isEmpty()) { ZoneGuard.check(catalog, placement.row(), range, recipient); }
             if (collection.isUnsplittable() && !range.covers(chunks.getFirst().range())) {
                 throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
                         "Cannot move a part of '%s': it is not sharded. Use moveCollection.", namespace);

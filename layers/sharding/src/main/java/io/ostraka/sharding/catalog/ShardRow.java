@@ -1,5 +1,7 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.ShardId;
 import java.util.Arrays;
 import java.util.List;
@@ -26,7 +28,9 @@ import org.bson.types.ObjectId;
  * @param document the row as stored, with tags and whatever else it holds
  */
 public record ShardRow(ShardId id, String set, List<String> hosts, boolean draining, BsonDocument document) {
-    public static ShardRow create(ShardId id, String set, List<String> hosts, BsonTimestamp topologyTime) {
+    private static final String DEDICATED_TO = "dedicatedTo";
+
+public static ShardRow create(ShardId id, String set, List<String> hosts, BsonTimestamp topologyTime) {
         return of(new BsonDocument("_id", new BsonString(id.name()))
                 .append("host", new BsonString(set + "/" + String.join(",", hosts)))
                 .append("state", new BsonInt32(1))
@@ -75,15 +79,46 @@ public record ShardRow(ShardId id, String set, List<String> hosts, boolean drain
         return of(row).boundTo(Optional.empty(), -1);
     }
 
-    /** The zones it belongs to, called tags in the row. */
-    public Set<String> zones() {
-        Set<String> zones = new TreeSet<>();
-        document.getArray("tags", new BsonArray())
-                .forEach(tag -> zones.add(tag.asString().getValue()));
-        return zones;
-    }
+    /** Returns the zones whose data it takes. For a dedicated shard, that is only its tenant's zone. */
+public Set<String> zones() { return dedicatedZone().map(Set::of).orElseGet(this::tags); }
 
-    /** The same shard, to be emptied or not any more. */
+/** Returns all zones that it was added to. */
+public Set<String> tags() {
+ Set<String> zones = new TreeSet<>();
+ document.getArray("tags", new BsonArray()).forEach(tag -> zones.add(tag.asString().getValue()));
+ return zones; }
+
+/** Whether it may receive the data of a zone, or data that has none. */
+public boolean takes(Optional<String> zone) { return !draining && zone.map(zones()::contains).orElse(!isDedicated()); }
+
+public Optional<String> dedicatedZone() { return isDedicated() ? Optional.of(document.getDocument(DEDICATED_TO).getString("zone").getValue()) : Optional.empty(); }
+
+public boolean isDedicated() { return document.containsKey(DEDICATED_TO); }
+
+public boolean isDedicatedTo(Tenant tenant) { return isDedicated() && Tenant.parse(document.getDocument(DEDICATED_TO)).equals(tenant); }
+
+public ShardRow dedicatedTo(Tenant tenant, String zone) {
+ Set<String> tags = tags();
+ tags.add(zone);
+ return of(withTags(tags).append(DEDICATED_TO, tenant.toBson().append("zone", new BsonString(zone)))); }
+
+/** Returns this shard without its dedication. */
+public ShardRow released() {
+ Set<String> tags = tags();
+ dedicatedZone().ifPresent(tags::remove);
+ BsonDocument row = withTags(tags);
+ row.remove(DEDICATED_TO);
+ return of(row); }
+
+private BsonDocument withTags(Set<String> tags) { return document.clone().append("tags", new BsonArray(tags.stream().map(BsonString::new).toList())); }
+
+public void checkNotDedicated() {
+ if (isDedicated()) { throw ErrorCode.ILLEGAL_OPERATION.because("Shard '%s' is dedicated to one tenant. Choose another shard, or run releaseTenant.", id); } }
+
+public void checkNotDraining() {
+ if (draining) { throw ErrorCode.ILLEGAL_OPERATION.because("Shard '%s' is draining and cannot receive data. Choose another shard, or run stopShardDraining.", id); } }
+
+/** The same shard, to be emptied or not any more. */
     public ShardRow draining(boolean is) {
         BsonDocument row = document.clone();
         if (is) {

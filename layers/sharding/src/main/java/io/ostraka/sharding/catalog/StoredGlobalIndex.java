@@ -1,5 +1,7 @@
 package io.ostraka.sharding.catalog;
 
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.GlobalIndex;
@@ -218,7 +220,12 @@ public record StoredGlobalIndex(BsonDocument document) {
         return Optional.ofNullable(document.getString("zone", null)).map(BsonString::getValue);
     }
 
-    public boolean has(String flag) {
+    /** Returns the change that assigns all entries to the zone, if there is one. */
+public Optional<CatalogStore.Change> zoneRange() {
+ BsonString name = new BsonString(entries().toString());
+ return zone().map(zone -> new CatalogStore.Change.Put("tags", new BsonDocument("_id", name).append("ns", name).append("min", new BsonDocument("_id", new BsonMinKey())).append("max", new BsonDocument("_id", new BsonMaxKey())).append("tag", new BsonString(zone)))); }
+
+public boolean has(String flag) {
         return document.getBoolean(flag, BsonBoolean.FALSE).getValue();
     }
 

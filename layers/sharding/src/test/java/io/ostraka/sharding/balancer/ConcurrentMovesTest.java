@@ -30,7 +30,7 @@ class ConcurrentMovesTest {
 
     private void addShard(int chunks, boolean draining, int capacity, int freeChunks) {
         ShardId id = new ShardId("s" + shards.size());
-        shards.add(new ClusterState.Shard(id, draining, Set.of(), freeChunks * CHUNK_BYTES, capacity));
+        shards.add(new ClusterState.Shard(id, draining, Set.of(), freeChunks * CHUNK_BYTES, capacity, false));
         owners.addAll(Collections.nCopies(chunks, id));
     }
 

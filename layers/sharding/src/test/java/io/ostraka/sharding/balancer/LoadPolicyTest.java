@@ -128,7 +128,7 @@ class LoadPolicyTest {
 
     @Test
     void avoidsAFullDisk() {
-        cluster.shards.set(1, new ClusterState.Shard(SECOND, false, Set.of(), 1 << 20, 1));
+        cluster.shards.set(1, new ClusterState.Shard(SECOND, false, Set.of(), 1 << 20, 1, false));
         assertOnlyTheThirdShardReceives();
     }
 

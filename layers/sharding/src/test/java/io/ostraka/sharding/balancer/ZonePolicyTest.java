@@ -89,8 +89,8 @@ class ZonePolicyTest {
         ClusterState.Collection collection = collection(Collections.nCopies(6, A), zones);
         ClusterState state = new ClusterState(
                 List.of(
-                        new ClusterState.Shard(A, true, Set.of(), Long.MAX_VALUE, 8),
-                        new ClusterState.Shard(B, false, Set.of("z", "later"), Long.MAX_VALUE, 8)),
+                        new ClusterState.Shard(A, true, Set.of(), Long.MAX_VALUE, 8, false),
+                        new ClusterState.Shard(B, false, Set.of("z", "later"), Long.MAX_VALUE, 8, false)),
                 List.of(collection));
 
         assertThat(BalancerPolicy.preview(state, ClusterLoad.NONE, 6)).hasSize(6);
@@ -119,8 +119,8 @@ class ZonePolicyTest {
     void aDrainKeepsChunksInAZoneWhoseOtherShardIsAbsent() {
         ClusterState state = new ClusterState(
                 List.of(
-                        new ClusterState.Shard(A, true, Set.of("z"), Long.MAX_VALUE, 4),
-                        new ClusterState.Shard(B, false, Set.of(), Long.MAX_VALUE, 4)),
+                        new ClusterState.Shard(A, true, Set.of("z"), Long.MAX_VALUE, 4, false),
+                        new ClusterState.Shard(B, false, Set.of(), Long.MAX_VALUE, 4, false)),
                 List.of(collection(List.of(A, A, C), List.of(new Zone(new KeyRange(KEY.lowest(), at(10)), "z")))),
                 List.of(new ClusterState.Shard(C, false, Set.of("z"))));
         assertThat(BalancerPolicy.preview(state, ClusterLoad.NONE, 5))
@@ -136,9 +136,9 @@ class ZonePolicyTest {
         ClusterState.Collection collection = collection(List.of(A, A), List.of());
         ClusterState state = new ClusterState(
                 List.of(
-                        new ClusterState.Shard(A, true, Set.of(), Long.MAX_VALUE, 4),
-                        new ClusterState.Shard(B, false, Set.of(), Long.MAX_VALUE, 4),
-                        new ClusterState.Shard(C, false, Set.of(), Long.MAX_VALUE, 4)),
+                        new ClusterState.Shard(A, true, Set.of(), Long.MAX_VALUE, 4, false),
+                        new ClusterState.Shard(B, false, Set.of(), Long.MAX_VALUE, 4, false),
+                        new ClusterState.Shard(C, false, Set.of(), Long.MAX_VALUE, 4, false)),
                 List.of(collection));
         var running = new RunningMigrations(
                 Set.of(), Set.of(B), Set.of(), Map.of(collection.uuid(), List.of(new KeyRange(at(0), at(5)))));

@@ -348,7 +348,7 @@ public final class Balancer {
         Map<ShardId, Long> primaries =
                 databases.stream().collect(Collectors.groupingBy(DatabaseRow::primary, Collectors.counting()));
         Optional<ShardId> to = shards.stream()
-                .filter(shard -> !shard.draining())
+                .filter(shard -> shard.takes(Optional.empty()))
                 .map(ShardRow::id)
                 .min(Comparator.comparingLong((ShardId id) -> primaries.getOrDefault(id, 0L))
                         .thenComparing(Comparator.naturalOrder()));

@@ -269,8 +269,7 @@ public final class ExpiredChunkMerger {
             ShardRow shard = services.catalog().shard(recipient);
             DataSizesReply sizes = survey.replies().get(recipient);
 
-            if (shard.draining()
-                    || !chunkZones.stream().allMatch(zone -> shard.zones().contains(zone.name()))
+            if (shard.draining() || (shard.isDedicated() && chunkZones.isEmpty()) || !chunkZones.stream().allMatch(zone -> shard.zones().contains(zone.name()))
                     || sizes == null
                     || sizes.fsyncLocked()) {
                 return false;

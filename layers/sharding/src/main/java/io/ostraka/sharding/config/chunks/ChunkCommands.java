@@ -332,6 +332,7 @@ public final class ChunkCommands {
 
     private ShardId recipient(ChunkRow chunk, ShardId given) {
         ShardId to = services.catalog().resolve(given);
-        return chunk.shard().equals(to) ? to : services.catalog().taker(to).id();
+        if (!chunk.shard().equals(to)) { services.catalog().shard(to).checkNotDraining(); }
+return to;
     }
 }

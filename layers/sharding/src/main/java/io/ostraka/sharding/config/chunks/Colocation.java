@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.chunks;
 
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -80,7 +81,10 @@ public final class Colocation {
                     "The range from %s to %s is inside one colocated value of '%s', which moves only as a whole",
                     min, max, namespace);
         }
-        moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
+        KeyRange range = new KeyRange(key.bounds().encode(low), key.bounds().encode(high));
+if (services.catalog().chunk(group.leader().namespace(), range.min()).filter(chunk -> !chunk.shard().equals(to)).isPresent()) {
+ ZoneGuard.check(services.catalog(), group.leader(), range, services.catalog().shard(to)); }
+moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
         align(namespace, waitForDelete, operation);
     }
 

@@ -45,17 +45,8 @@ record EntryCollections(ConfigServices services) {
                             : new BsonDocument("_id", GlobalIndexEntry.startOfPart(entries, part, eligible.size())),
                     List.of(eligible.get(part - 1))));
         }
-        BsonString name = new BsonString(entries.toString());
-        index.zone()
-                .ifPresent(zone -> services.store()
-                        .commit(List.of(new CatalogStore.Change.Put(
-                                Zones.TAGS,
-                                new BsonDocument("_id", name)
-                                        .append("ns", name)
-                                        .append("min", ENTRY_KEY.bounds().min())
-                                        .append("max", ENTRY_KEY.bounds().max())
-                                        .append("tag", new BsonString(zone))))));
-        ShardId primary = services.catalog()
+        index.zoneRange().ifPresent(range -> services.store().commit(List.of(range)));
+ShardId primary = services.catalog()
                 .database(namespace.database())
                 .orElseThrow(
                         () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' was dropped", namespace.database()))

@@ -228,9 +228,24 @@ final class GlobalIndexDdl {
         boolean adds = specs.stream()
                 .anyMatch(spec -> globalOption(collection, spec).isPresent()
                         && collection.declaredIndexes().stream().noneMatch(index -> selects(spec.get("name"), index)));
-        Supplier<BsonDocument> steps = () -> build(command, specs, adds, locally);
-        return adds ? locked(steps) : steps.get();
-    }
+        boolean rezones = specs.stream().anyMatch(spec -> newZone(collection, spec).isPresent());
+Supplier<BsonDocument> steps = () -> {
+ BsonDocument reply = build(command, specs, adds, locally);
+ if (rezones) { changeZones(specs); }
+ return reply; };
+return adds || rezones ? locked(steps) : steps.get(); }
+
+/** Returns the option of a definition that repeats a global index with another zone. */
+private static Optional<GlobalOption> newZone(CollectionRow row, BsonDocument spec) {
+ return GlobalOption.ofIndex(spec).filter(option -> option.zone().isPresent() && row.declaredIndexes().stream().anyMatch(index -> selects(spec.get("name"), index) && !index.zone().equals(option.zone()))); }
+
+/** Assigns the entries to their new zones, into which the balancer then moves them. */
+private void changeZones(List<BsonDocument> specs) {
+ try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
+  for (BsonDocument spec : specs) {
+   catalog.update(namespace, row -> row.globalIndexes().stream()
+     .map(index -> newZone(row, spec).flatMap(GlobalOption::zone).filter(_ -> selects(spec.get("name"), index)).map(zone -> index.with("zone", new BsonString(zone))).orElse(index)).toList());
+  } } }
 
     private BsonDocument build(
             BsonDocument command, List<BsonDocument> specs, boolean adds, UnaryOperator<BsonDocument> locally) {
@@ -287,15 +302,11 @@ final class GlobalIndexDdl {
                     .findFirst()
                     .orElse(null);
             if (known != null) {
-                Optional<String> zone = GlobalOption.ofIndex(given).flatMap(GlobalOption::zone);
-                if (zone.isPresent() && !zone.equals(known.zone())) {
-                    throw ErrorCode.INDEX_OPTIONS_CONFLICT.because(
-                            "Global index %s already exists with a different zone", known.name());
-                }
-                awaited.add(known);
+                newZone(current, given).ifPresent(changed -> changed.check(services.catalog(), namespace));
+awaited.add(known);
             } else if (option.isPresent()) {
                 StoredGlobalIndex.checkKind(definition(spec));
-                var _ = option.get().eligibleShards(services.catalog());
+                option.get().check(services.catalog(), namespace);
                 if (current.document().containsKey("timeseriesFields")) {
                     throw ErrorCode.CANNOT_CREATE_INDEX.because(
                             "Time series collection '%s' cannot have a global index", namespace);

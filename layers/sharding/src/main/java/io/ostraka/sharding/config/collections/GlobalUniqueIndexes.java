@@ -54,7 +54,7 @@ public final class GlobalUniqueIndexes implements UniqueIndexes {
     @Override
     public CollectionRow convert(CollectionRow collection, ShardKey key, GlobalOption setting, Operation operation) {
         Namespace namespace = collection.namespace();
-        var _ = setting.eligibleShards(services.catalog());
+        setting.check(services.catalog(), namespace);
         List<StoredGlobalIndex> all = new ArrayList<>();
         if (!needConversion(current(collection), key, operation)) {
             all.addAll(current(collection).globalIndexes());

@@ -214,7 +214,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     @Override
     public RawDocument run(Request request, Operation operation) {
 
-        var _ = request.conversion.map(option -> option.eligibleShards(services.catalog()));
+        request.conversion.ifPresent(option -> option.check(services.catalog(), request.namespace));
         var _ = group(request);
         var _ = request.layout.restrict(request.key, request.namespace, request.timeseries.isPresent(), false);
         uniqueIds.check(request.uniqueIds, request.namespace, request.timeseries.isPresent());
@@ -370,7 +370,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     private List<ShardId> eligibleShards(ShardId owner) {
         List<ShardId> shards = new ArrayList<>(List.of(owner));
         for (ShardRow shard : services.catalog().shards()) {
-            if (!shard.id().equals(owner) && !shard.draining()) {
+            if (!shard.id().equals(owner) && shard.takes(Optional.empty())) {
                 shards.add(shard.id());
             }
         }

@@ -104,7 +104,7 @@ final class UniqueIndexConversion {
                 .orElseThrow();
         if (prepared) {
             StoredGlobalIndex.checkKind(local);
-            var _ = placement.eligibleShards(services.catalog());
+            placement.check(services.catalog(), namespace);
         }
         existing.ifPresent(index -> {
             catalog.update(

@@ -152,7 +152,7 @@ final class HostRegistry {
         Map<String, List<String>> shards = new HashMap<>();
         services.catalog().shards().stream()
                 .filter(shard -> !isTakenOver(shard))
-                .forEach(shard -> shards.put(shard.set(), List.copyOf(shard.zones())));
+                .forEach(shard -> shards.put(shard.set(), List.copyOf(shard.tags())));
         return new HostsState(cluster, all, sets, shards, services.settings().hostReplacementSeconds() * 1_000);
     }
 

@@ -1,5 +1,8 @@
 package io.ostraka.sharding.config.resharding;
 
+import io.ostraka.sharding.catalog.ColocationGroup;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
@@ -175,6 +178,8 @@ public final class MoveCollectionCommands {
         }
         CollectionRow row = services.lookup().sharded(request.namespace, operation);
         ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
+CollectionRow zoned = ColocationGroup.of(services.catalog(), row.namespace()).map(ColocationGroup::leader).orElse(row);
+ZoneGuard.check(services.catalog(), zoned, new KeyRange(zoned.key().lowest(), zoned.key().highest()), services.catalog().shard(taker));
         return copies.run(
                 row,
                 ReshardingOperations.Layout.whole(CollectionTracker.UNSHARDED_KEY, taker, Purpose.UNSHARD),
@@ -193,7 +198,7 @@ public final class MoveCollectionCommands {
     private ShardId least() {
         ClusterState state = moves.clusterState();
         return state.shards().stream()
-                .filter(shard -> !shard.draining())
+                .filter(shard -> !shard.draining() && !shard.dedicated())
                 .map(ClusterState.Shard::id)
                 .min(Comparator.comparingLong((ShardId id) -> state.collections().stream()
                                 .mapToLong(collection -> collection.bytes().getOrDefault(id, 0L))

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.resharding;
 
+import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
@@ -129,7 +130,8 @@ public final class ReshardChunks {
         zones = wanted.zones
                 .map(given -> given.stream().map(this::zoneRow).toList())
                 .orElse(present);
-        checkOverlap();
+checkOverlap();
+if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) { ZoneGuard.checkIndexesAreZoned(services.catalog(), row.namespace()); }
     }
 
     /** The rows of {@code config.tags} the collection will have. */
@@ -148,7 +150,7 @@ public final class ReshardChunks {
     private void checkOverlap() {
         TreeMap<KeyRange, BsonDocument> earlier = new TreeMap<>();
         for (BsonDocument zone : zones) {
-            KeyRange range = Zones.range(wanted.key, zone);
+            KeyRange range = ZoneGuard.range(wanted.key, zone);
             for (var other : Arrays.asList(earlier.floorEntry(range), earlier.higherEntry(range))) {
                 if (other != null && range.overlaps(other.getKey())) {
                     throw RANGE_OVERLAP_CONFLICT.because(
@@ -214,7 +216,7 @@ public final class ReshardChunks {
         List<KeyRange> given = new ArrayList<>();
         for (BsonDocument shard : wanted.shards) {
             if (shard.containsKey("min")) {
-                KeyRange range = Zones.range(wanted.key, shard);
+                KeyRange range = ZoneGuard.range(wanted.key, shard);
                 if (given.stream().anyMatch(range::overlaps)) {
                     throw RANGE_OVERLAP_CONFLICT.because(
                             "shardDistribution assigns the range from %s to %s to two shards",
@@ -231,14 +233,13 @@ public final class ReshardChunks {
     }
 
     private ShardId named(BsonDocument shard) {
-        return services.catalog()
-                .shard(new ShardId(shard.getString("shard").getValue()))
-                .id();
-    }
+ ShardRow named = services.catalog().shard(new ShardId(shard.getString("shard").getValue()));
+ named.checkNotDedicated();
+ return named.id(); }
 
-    private List<ShardId> allowed() {
+private List<ShardId> allowed() {
         if (wanted.shards.isEmpty()) {
-            return shards.stream().map(ShardRow::id).toList();
+            return shards.stream().filter(shard -> !shard.isDedicated()).map(ShardRow::id).toList();
         }
         return wanted.shards.stream()
                 .filter(shard -> !shard.containsKey("min"))

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.resharding;
 
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -94,7 +95,7 @@ final class ReshardEstimate {
             Load load = shards.computeIfAbsent(chunk.shard(), _ -> new Load());
             load.chunks++;
             recipientsByMin.put(
-                    Zones.range(key, new BsonDocument("min", chunk.min()).append("max", chunk.max()))
+                    ZoneGuard.range(key, new BsonDocument("min", chunk.min()).append("max", chunk.max()))
                             .min(),
                     load);
         }

@@ -72,11 +72,11 @@ public final class ShardDrainer {
         List<ShardRow> others = services.catalog().shards().stream()
                 .filter(other -> !other.id().equals(id) && !other.draining())
                 .toList();
-        if (others.isEmpty()) {
+        if (others.stream().allMatch(ShardRow::isDedicated)) {
             throw ILLEGAL_OPERATION.because(
-                    "Shard '%s' is the last one that is not draining; add another before you remove it", id);
+                    "Shard '%s' is the last one that is not draining or dedicated to a tenant; add another before you remove it", id);
         }
-        for (String zone : shard.zones()) {
+        for (String zone : shard.tags()) {
             if (others.stream().anyMatch(other -> other.zones().contains(zone))) {
                 continue;
             }
@@ -91,7 +91,7 @@ public final class ShardDrainer {
                         id, zone);
             }
         }
-        services.catalog().betweenDatabaseCreations(() -> change(shard.draining(true), "removeShard.start"));
+        var _ = services.catalog().betweenDatabaseCreations(() -> { change(shard.draining(true), "removeShard.start"); return shard; });
         balancer.wake();
         return true;
     }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.zones;
 
+import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -115,7 +116,8 @@ public final class ZoneCommands {
         if (!tags.contains(zone)) {
             return new BsonDocument();
         }
-        boolean others = services.catalog().shards().stream()
+        if (shard.dedicatedZone().equals(Optional.of(request.zone))) { shard.checkNotDedicated(); }
+boolean others = services.catalog().shards().stream()
                 .anyMatch(
                         other -> !other.id().equals(shard.id()) && other.zones().contains(request.zone));
         if (!others && !zones.rowsOf(request.zone).isEmpty()) {
@@ -190,6 +192,7 @@ public final class ZoneCommands {
         Bounds bounds =
                 bounds(new RangeRequest(namespace, row.getDocument("min"), row.getDocument("max"), Optional.of(zone)));
         checkZone(zone);
+ZoneGuard.checkIndexesAreZoned(services.catalog(), namespace);
         ColocationGroup.of(services.catalog(), namespace)
                 .ifPresent(group -> group.checkZoneRange(namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);
@@ -206,6 +209,7 @@ public final class ZoneCommands {
         }
         same.ifPresent(others::remove);
         checkZone(request.zone.get());
+ZoneGuard.checkIndexesAreZoned(services.catalog(), request.namespace);
         ColocationGroup.of(services.catalog(), request.namespace)
                 .ifPresent(group -> group.checkZoneRange(request.namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);
@@ -263,6 +267,6 @@ public final class ZoneCommands {
         ShardKey key = bounds.key.get();
         KeyRange mine =
                 new KeyRange(key.bounds().encode(bounds.min), key.bounds().encode(bounds.max));
-        return mine.overlaps(Zones.range(key, row));
+        return mine.overlaps(ZoneGuard.range(key, row));
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.zones;
 
+import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_CHUNK_DISTRIBUTION;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
@@ -66,17 +67,6 @@ public final class Zones {
         return store.find(TAGS, new BsonDocument("tag", new BsonString(zone)));
     }
 
-    /** The range of a row, completed for the key. @throws CommandException 2 if the bounds are none of the key's; 9 if they are no range */
-    public static KeyRange range(ShardKey key, BsonDocument row) {
-        byte[] min = key.bounds().encode(key.bounds().complete(row.getDocument("min")));
-        byte[] max = key.bounds().encode(key.bounds().complete(row.getDocument("max")));
-        if (Arrays.compareUnsigned(min, max) >= 0) {
-            throw FAILED_TO_PARSE.because(
-                    "min %s must be below max %s", row.getDocument("min"), row.getDocument("max"));
-        }
-        return new KeyRange(min, max);
-    }
-
     /**
      * Where ranges of keys must be.
      *
@@ -125,7 +115,7 @@ public final class Zones {
         for (BsonDocument row : rows) {
             try {
                 zones.add(new Zone(
-                        range(collection.key(), row), row.getString("tag").getValue()));
+                        ZoneGuard.range(collection.key(), row), row.getString("tag").getValue()));
             } catch (CommandException | IllegalStateException e) {
                 if (collection.isUnsplittable()) {
                     continue; // The range is for its future shard key.

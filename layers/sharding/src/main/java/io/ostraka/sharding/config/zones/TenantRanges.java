@@ -1,0 +1,244 @@
+package io.ostraka.sharding.config.zones;
+
+import org.bson.BsonObjectId;
+import org.bson.BsonBinary;
+import java.util.ArrayList;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonDouble;
+import org.bson.BsonInt64;
+import org.bson.BsonNull;
+import org.bson.BsonNumber;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import io.ostraka.sharding.catalog.CollectionRow;
+import java.util.stream.Collectors;
+import io.ostraka.sharding.catalog.ColocationGroup;
+import io.ostraka.core.error.CommandException;
+import java.util.Comparator;
+import io.ostraka.sharding.config.services.ConfigServices;
+import org.bson.Document;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.GlobalIndex;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import io.ostraka.core.placement.Namespace;
+import org.jspecify.annotations.NullMarked;
+import org.bson.types.ObjectId;
+import java.util.Objects;
+import io.ostraka.core.operation.Operation;
+import java.util.Optional;
+import java.util.OptionalInt;
+import io.ostraka.core.placement.RoutingTable;
+import java.util.Set;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.operation.Tenant;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import io.ostraka.core.bson.ValueOrder;
+
+/** Finds the key ranges that hold one tenant's documents in the collections of its database. */
+@NullMarked
+final class TenantRanges {
+    /** The most combinations that the key fields before the tenant field may have in a collection. */
+    private static final int MAX_PREFIXES = 64;
+
+    record Bounds(BsonDocument min, BsonDocument max) {}
+
+    /** The ranges of a collection that is not colocated, or that leads its group. */
+    record Found(CollectionRow collection, List<Bounds> ranges) {}
+
+    private final ConfigServices services;
+    private final Tenant tenant;
+    private final String field;
+    private final Operation operation;
+
+    /** The reason for which each collection cannot move, by its name. */
+    private final Map<String, String> unsuitable = new TreeMap<>();
+
+    /** The values that precede the tenant, by the names of their fields. They also apply where it has no documents yet. */
+    private final Map<List<String>, Set<List<BsonValue>>> prefixes = new HashMap<>();
+
+    TenantRanges(ConfigServices services, Tenant tenant, String field, Operation operation) {
+        this.services = services;
+        this.tenant = tenant;
+        this.field = field;
+        this.operation = operation;
+    }
+
+    /** Throws IllegalOperation, and names every collection that cannot move and is not skipped. */
+    List<Found> find(Set<String> skipped) {
+        Map<String, CollectionRow> sharded = new TreeMap<>();
+        services.catalog().collections(Optional.of(tenant.database())).stream()
+                .filter(row -> !row.isUnsplittable() && !GlobalIndex.holdsEntries(row.namespace()))
+                .forEach(row -> sharded.put(name(row), row));
+        Set<String> all = new TreeSet<>(sharded.keySet());
+        all.addAll(collectionsOnPrimary());
+        for (String name : skipped) {
+            if (!all.remove(name)) {
+                throw ErrorCode.NAMESPACE_NOT_FOUND.because("skip names '%s', which is no collection of '%s'", name, tenant.database());
+            }
+        }
+        Map<String, Integer> positions = new TreeMap<>();
+        for (String name : all) {
+            Optional.ofNullable(sharded.get(name))
+                    .ifPresentOrElse(
+                            row -> position(row).ifPresent(position -> positions.put(name, position)),
+                            () -> unsuitable.put(name, "it is not sharded"));
+        }
+        Map<Namespace, Found> found = new LinkedHashMap<>();
+        positions.forEach((name, position) -> {
+            CollectionRow row = Objects.requireNonNull(sharded.get(name));
+            List<String> before = row.key().fields().subList(0, position);
+            Set<List<BsonValue>> values = prefixes.getOrDefault(before, Set.of());
+            if (values.isEmpty()) {
+                unsuitable.put(name, "no document of the tenant shows its value of " + String.join(", ", before));
+            }
+            CollectionRow leader = group(row).map(ColocationGroup::leader).orElse(row);
+            List<Bounds> ranges = found.computeIfAbsent(leader.namespace(), _ -> new Found(leader, new ArrayList<>())).ranges();
+            values.stream().map(prefix -> bounds(leader.key(), prefix)).filter(range -> !ranges.contains(range)).forEach(ranges::add);
+        });
+        if (!unsuitable.isEmpty()) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot move the tenant, because these collections do not keep it in a few ranges: %s. Shard them by a key that starts with '%s', or list them in skip to leave their documents where they are.",
+                    unsuitable.entrySet().stream().map(each -> each.getKey() + " (" + each.getValue() + ")").collect(Collectors.joining("; ")),
+                    field);
+        }
+        return List.copyOf(found.values());
+    }
+
+    private static String name(CollectionRow row) {
+        return row.namespace().collection().replaceFirst("^system\\.buckets\\.", "");
+    }
+
+    private List<String> collectionsOnPrimary() {
+        ShardId primary = services.catalog()
+                .database(tenant.database())
+                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", tenant.database()))
+                .primary();
+        return read(primary, new Document("listCollections", 1).append("nameOnly", true)).stream()
+                .filter(each -> !each.getString("type").getValue().equals("view"))
+                .map(each -> each.getString("name").getValue())
+                .filter(name -> !name.startsWith("system."))
+                .toList();
+    }
+
+    private Optional<ColocationGroup> group(CollectionRow row) {
+        return ColocationGroup.of(services.catalog(), row.namespace());
+    }
+
+    /** Returns the tenant's position in the key, and records the values before it. Empty if the collection is unsuitable. */
+    private OptionalInt position(CollectionRow row) {
+        Optional<ColocationGroup> group = group(row);
+        int own = row.key().fields().indexOf(storedField(row));
+        // Colocated collections can name the same value differently, as a collection of tenants does with _id.
+        int position = group.stream()
+                .flatMap(found -> found.members().stream()
+                        .map(member -> member.key().fields().indexOf(storedField(member)))
+                        .filter(index -> own < 0 && index >= 0 && index < found.fields()))
+                .findFirst()
+                .orElse(own);
+        if (position < 0) {
+            unsuitable.put(name(row), "its shard key " + row.key() + " lacks the tenant field");
+        } else if (group.filter(found -> position >= found.fields()).isPresent()) {
+            unsuitable.put(name(row), "it is colocated by fewer fields than reach the tenant field");
+        } else if (!readPrefixes(row, position)) {
+            unsuitable.put(name(row), "the fields before the tenant field in " + row.key() + " have more than " + MAX_PREFIXES + " values");
+        }
+        return unsuitable.containsKey(name(row)) ? OptionalInt.empty() : OptionalInt.of(position);
+    }
+
+    /** A bucket stores the {@code metaField} of a time series as {@code meta}. */
+    private String storedField(CollectionRow row) {
+        return row.document().getDocument("timeseriesFields", new BsonDocument()).get("metaField") instanceof BsonString meta
+                        && (field + ".").startsWith(meta.getValue() + ".")
+                ? "meta" + field.substring(meta.getValue().length())
+                : field;
+    }
+
+    /** Returns false if there are too many. */
+    private boolean readPrefixes(CollectionRow row, int position) {
+        List<String> before = row.key().fields().subList(0, position);
+        Set<List<BsonValue>> ofTenant = prefixes.computeIfAbsent(before, _ -> new TreeSet<>(Comparator.comparing(BsonArray::new, ValueOrder.ORDER)));
+        if (before.isEmpty()) {
+            ofTenant.add(List.of());
+            return true;
+        }
+        if (before.contains("_id") || distinct(row, before, new Document()).size() > MAX_PREFIXES) {
+            return false;
+        }
+        ofTenant.addAll(distinct(row, before, new Document(row.key().fields().get(position), tenant.value())));
+        return true;
+    }
+
+    private Set<List<BsonValue>> distinct(CollectionRow row, List<String> fields, Document filter) {
+        List<Document> values = fields.stream()
+                .map(name -> new Document("$ifNull", List.of("$" + name, new Document("$literal", row.key().defaults().get(name, BsonNull.VALUE)))))
+                .toList();
+        Document aggregate = new Document("aggregate", row.namespace().collection())
+                .append("pipeline", List.of(
+                        new Document("$match", filter),
+                        new Document("$group", new Document("_id", values)),
+                        new Document("$limit", MAX_PREFIXES + 1)))
+                .append("collation", new Document("locale", "simple"));
+        return services.catalog().table(row.namespace()).map(RoutingTable::shards).orElse(Set.of()).stream()
+                .flatMap(shard -> read(shard, aggregate).stream())
+                .map(group -> List.copyOf(group.getArray("_id")))
+                .collect(Collectors.toSet());
+    }
+
+    private List<BsonDocument> read(ShardId shard, Document command) {
+        BsonDocument request = command.append("cursor", new Document("batchSize", Integer.MAX_VALUE))
+                .append("$db", tenant.database())
+                .toBsonDocument();
+        return services.shards().call(shard, request, operation.deadline()).getDocument("cursor").getArray("firstBatch").stream()
+                .map(BsonValue::asDocument)
+                .toList();
+    }
+
+    private Bounds bounds(ShardKey key, List<BsonValue> prefix) {
+        BsonDocument min = key.bounds().min();
+        for (int i = 0; i <= prefix.size(); i++) {
+            BsonValue value = i < prefix.size() ? prefix.get(i) : tenant.value();
+            min.put(key.fields().get(i), key.boundValue(i, value));
+        }
+        String name = key.fields().get(prefix.size());
+        BsonValue value = min.get(name);
+        BsonValue next = key.isHashed(prefix.size()) && value.asInt64().getValue() < Long.MAX_VALUE
+                ? new BsonInt64(value.asInt64().getValue() + 1)
+                : successor(value);
+        return new Bounds(min, min.clone().append(name, next));
+    }
+
+    /** Returns the next larger value that could be a tenant. A bound that ends in MaxKey would divide a colocated value. */
+    static BsonValue successor(BsonValue value) {
+        return switch (value) {
+            case BsonString text -> new BsonString(text.getValue() + '\0');
+            case BsonObjectId id -> new BsonObjectId(new ObjectId(increment(id.getValue().toByteArray())));
+            case BsonBinary binary -> new BsonBinary(binary.getType(), increment(binary.getData()));
+            case BsonInt64 large when Math.abs(large.doubleValue()) >= 0x1p52 && large.getValue() < Long.MAX_VALUE ->
+                new BsonInt64(large.getValue() + 1);
+            case BsonNumber number when Double.isFinite(number.doubleValue())
+                    && (!number.isDecimal128() || ValueOrder.equal(number, new BsonDouble(number.doubleValue()))) ->
+                new BsonDouble(Math.nextUp(number.doubleValue()));
+            default -> throw noSuccessor();
+        };
+    }
+
+    private static byte[] increment(byte[] bytes) {
+        byte[] next = bytes.clone();
+        for (int i = next.length - 1; i >= 0; i--) {
+            if (++next[i] != 0) {
+                return next;
+            }
+        }
+        throw noSuccessor();
+    }
+
+    private static CommandException noSuccessor() {
+        return ErrorCode.BAD_VALUE.because("No range can end after this tenant's value. Assign its ranges with updateZoneKeyRange.");
+    }
+}
