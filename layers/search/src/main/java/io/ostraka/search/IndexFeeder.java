@@ -53,7 +53,8 @@ final class IndexFeeder implements Closeable {
     private final SearchIndexSpec spec;
     private final RecordWriter records;
     private final Directory directory;
-    private final IndexWriter writer;
+    private final SearchMergePolicy mergePolicy;
+private final IndexWriter writer;
     private volatile IndexCheckpoint checkpoint;
     private @Nullable IndexCheckpoint committed;
 
@@ -69,10 +70,11 @@ final class IndexFeeder implements Closeable {
         checkpoint = committed == null ? fresh : committed;
         // A search after each write flushes tiny segments, most of which are merged before they reach the disk.
         directory = new NRTCachingDirectory(open(path), 0.25, 1);
-        writer = new IndexWriter(
+        mergePolicy = new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes);
+writer = new IndexWriter(
                 directory,
                 RecordWriter.config(mappings)
-                        .setMergePolicy(new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes))
+                        .setMergePolicy(mergePolicy)
                         .setMergeScheduler(new SearchMergeScheduler()));
         records = new RecordWriter(
                 writer, new DynamicFields(mappings, committed == null ? "" : stored.getOrDefault(DYNAMIC_FIELDS, "")));
@@ -205,7 +207,10 @@ final class IndexFeeder implements Closeable {
         writer.maybeMerge();
     }
 
-    void commit() throws IOException {
+    /** Rewrites segments in the background, without their deleted documents. */
+void rewrite(Set<String> segments) throws IOException { mergePolicy.rewrite(segments); writer.maybeMerge(); }
+
+void commit() throws IOException {
         if (!checkpoint.equals(committed) || writer.hasUncommittedChanges()) {
             Map<String, String> data = new HashMap<>(checkpoint.toCommitData());
             data.put(

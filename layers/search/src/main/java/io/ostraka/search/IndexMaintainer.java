@@ -1,5 +1,8 @@
 package io.ostraka.search;
 
+import io.ostraka.node.view.Snapshot;
+import java.io.UncheckedIOException;
+import java.util.function.BooleanSupplier;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
@@ -92,7 +95,21 @@ final class IndexMaintainer implements AutoCloseable {
         return byCollection.values().stream().flatMap(List::stream).toList();
     }
 
-    private boolean round() {
+    /** Waits for each directory that exists now: until it is deleted, or until its index has been rewritten. */
+BooleanSupplier erase() {
+ Map<Path, SegmentEraser> erasers = new HashMap<>();
+ try (Snapshot view = parts.snapshots().open()) {
+  for (Path directory : Directories.list(parts.directory(), "[0-9]+-[0-9a-f]+")) {
+   int ident = Integer.parseInt(String.valueOf(directory.getFileName()).split("-", 2)[0]);
+   erasers.put(directory, new SegmentEraser(new RecordLog(ident).head(view.store()).map(RecordLog.Position::count).orElse(0L)));
+  }
+ } catch (IOException e) { throw new UncheckedIOException(e); }
+ return () -> {
+  erasers.entrySet().removeIf(each -> Files.notExists(each.getKey()) || all().stream().anyMatch(index -> index.path.equals(each.getKey()) && index.erase(each.getValue())));
+  return erasers.isEmpty(); };
+}
+
+private boolean round() {
         VectorInstructions.enable();
         boolean more = false;
         followCatalog();

@@ -1,5 +1,6 @@
 package io.ostraka.search;
 
+import java.util.function.BooleanSupplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
@@ -77,7 +78,10 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     }
 
     @Override
-    public void checkIndexable(SearchIndexSpec index, RawDocument document) {
+public BooleanSupplier erase() { return indexes.erase(); }
+
+@Override
+public void checkIndexable(SearchIndexSpec index, RawDocument document) {
         OversizedDocuments.checkWrite(index, document);
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.search;
 
+import java.util.Set;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.query.search.Mappings;
 import java.io.IOException;
@@ -34,6 +35,7 @@ final class SearchMergePolicy extends FilterMergePolicy {
     private final long maxDocuments;
     private final BooleanSupplier building;
     private final LongSupplier spareBytes;
+private volatile Set<String> rewritten = Set.of();
 
     SearchMergePolicy(Mappings mappings, BooleanSupplier building, LongSupplier spareBytes) {
         super(new TieredMergePolicy()
@@ -65,10 +67,15 @@ final class SearchMergePolicy extends FilterMergePolicy {
         return sizes.filter(size -> size <= FLUSH_DOCUMENTS).count() < 3 * MAX_SEGMENTS_AT_ONCE;
     }
 
-    @Override
-    public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context)
+    /** Requests that each of these segments be merged by itself. */
+void rewrite(Set<String> segments) { rewritten = segments; }
+
+@Override
+public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context)
             throws IOException {
-        List<SegmentCommitInfo> flushed = segments.asList().stream()
+        MergeSpecification rewrites = fitting(segments.asList().stream().filter(segment -> rewritten.contains(segment.info.name) && !context.getMergingSegments().contains(segment)).map(segment -> new OneMerge(List.of(segment))).toList(), context);
+if (!rewrites.merges.isEmpty()) { return rewrites; }
+List<SegmentCommitInfo> flushed = segments.asList().stream()
                 .filter(segment -> segment.info.maxDoc() <= FLUSH_DOCUMENTS
                         && !context.getMergingSegments().contains(segment))
                 .toList();

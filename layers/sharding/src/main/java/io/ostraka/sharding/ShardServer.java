@@ -1,5 +1,6 @@
 package io.ostraka.sharding;
 
+import io.ostraka.sharding.shard.TransferredCopies;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
@@ -238,6 +239,7 @@ public final class ShardServer implements AutoCloseable {
                 clock));
         member.keepOplogFrom(this::followedFrom);
         member.history().countOrphansWith(RetainedOrphans::list);
+member.erasure().findTransfersWith(TransferredCopies::since);
         parts.guard()
                 .open(new ShardGuard.Parts(
                         member.snapshots(),

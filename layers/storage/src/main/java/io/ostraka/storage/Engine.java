@@ -52,7 +52,8 @@ public final class Engine implements AutoCloseable {
     private final IteratorPool idle;
     private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
-    private volatile int maxOpenFiles;
+    private final AtomicInteger replacements = new AtomicInteger();
+private volatile int maxOpenFiles;
     private volatile boolean closed;
     private volatile boolean shuttingDown;
     private volatile StorageFailure failure;
@@ -116,7 +117,8 @@ public final class Engine implements AutoCloseable {
             views.forEach(StoreSnapshot::close);
             watches.forEach(WriteListener::storeReplaced);
             idle.closeAll();
-            closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
+            replacements.incrementAndGet();
+closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
             opened.close();
             FolderCopy.replace(folder, checkpoint);
             opened = StoreHandles.open(folder, resources);
@@ -130,7 +132,10 @@ public final class Engine implements AutoCloseable {
         }
     }
 
-    public Batch batch() {
+    /** Returns how often {@link #replaceBy} has run. */
+public int replacements() { return replacements.get(); }
+
+public Batch batch() {
         return new Batch(this);
     }
 

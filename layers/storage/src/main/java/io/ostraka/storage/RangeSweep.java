@@ -114,10 +114,13 @@ public final class RangeSweep {
         }
     }
 
-    /** RocksDB sets sequence numbers to 0 once nothing older remains. */
+    /** Whether a file can hold something from before this sweep. */
+boolean mayPrecede(SstFileMetaData file) { return file.smallestSeqno() <= sequence; }
+
+/** RocksDB sets sequence numbers to 0 once nothing older remains. */
     private boolean isCandidate(SstFileMetaData file) {
         return file.largestSeqno() > 0
-                && file.smallestSeqno() <= sequence
+                && mayPrecede(file)
                 && (target == Target.OLD_VERSIONS || tables.mayHaveTombstones(file));
     }
 

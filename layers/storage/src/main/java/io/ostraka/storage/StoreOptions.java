@@ -17,7 +17,7 @@ import org.rocksdb.TablePropertiesCollectorFactory;
 @NullMarked
 final class StoreOptions {
     /** Every checkpoint copies the manifest. RocksDB raises this limit in proportion to the number of files. */
-    private static final long MANIFEST_BYTES = 4 << 20;
+    static final long MANIFEST_BYTES = 4 << 20;
 
     /** Each range deletion makes the next read sort all those of its memtable, so a quiet member flushes after this many. */
     private static final int MAX_MEMTABLE_RANGE_DELETIONS = 1_000;

@@ -31,7 +31,10 @@ public final class ShardingSpecs {
             "abortUnshardCollection",
             admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
             "abortunshardcollection");
-    /** The option of {@code addShard} that copies the shard's users and roles. */
+    /** The part of {@code zoneViolations} that the config servers answer. */
+public static final String ZONE_VIOLATIONS_ON_CONFIG = "_configsvrZoneViolations";
+
+/** The option of {@code addShard} that copies the shard's users and roles. */
     public static final String ADOPT_USERS = "adoptUsers";
 
     /** The name under which a router forwards that option. The client command alone is not authorized for it. */

@@ -20,7 +20,7 @@ public enum DataFormat {
     /** A chunk records that it was split off for its size. */
     FILLED_CHUNKS(11),
 
-/** The cluster's rules name tenant fields, zone ranges name tenants, and a shard can be dedicated to one. */
+/** The cluster's rules name tenant fields, zone ranges name tenants, a shard can be dedicated to one, and deleted data can expire. */
 TENANTS(11);
 
     /** The oldest version that this release reads. Data that names no version has this one. */

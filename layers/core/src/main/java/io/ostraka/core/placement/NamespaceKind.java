@@ -74,7 +74,7 @@ public enum NamespaceKind {
                     "reshardingOperations",
                     "shards",
                     "userAdoptions",
-                    "version" -> SHARDING;
+                    "version", "zoneDepartures" -> SHARDING;
             case "sampledQueries", "settings", "tags" -> SETTINGS;
             default -> name.startsWith("localResharding") ? SHARDING : ORDINARY;
         };

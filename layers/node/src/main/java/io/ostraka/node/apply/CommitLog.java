@@ -26,7 +26,10 @@ interface CommitLog {
     /** Frees the disk space that is kept only for reuse. Unlike the other methods, it is thread-safe. */
     default void trim() {}
 
-    /** Makes the store independent of this log. */
+    /** Flushes the store and deletes this log's files. The next batch starts new ones. */
+default void restart() {}
+
+/** Makes the store independent of this log. */
     default void close() {}
 
     /** Returns the log of entries that are durable when they arrive: from Raft, or from a replayed file. */

@@ -162,8 +162,11 @@ final class LocalLog implements CommitLog {
     }
 
     @Override
-    public void close() {
-        background.shutdown();
+    public void close() { background.shutdown();
+restart(); }
+
+@Override
+public void restart() {
         JournalWriter ended = writer;
         writer = null;
         if (ended != null) {

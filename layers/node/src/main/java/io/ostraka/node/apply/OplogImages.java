@@ -26,7 +26,10 @@ public final class OplogImages {
     /** For a smaller document, reading an image costs more than writing the document again. */
     private static final int MIN_BYTES = 16 << 10;
 
-    // The kinds of rows. Their keys follow those of all oplog entries.
+    /** An image keeps overwritten values, which {@code deletedDataRetention} must be able to expire. */
+private static final int MAX_REUSE_SECONDS = 1_800;
+
+// The kinds of rows. Their keys follow those of all oplog entries.
     private static final int BY_RECORD = 0;
     private static final int BY_LAST_USE = 1;
     private static final int IMAGE = 2;
@@ -68,8 +71,7 @@ public final class OplogImages {
         byte[] document = put.document().toByteArray();
         byte[] record = new RecordStore(put.collection()).key(put.id());
         Usage usage = usage(record);
-        if (usage != null) {
-            byte[] image = image(usage.imageId());
+        if (usage != null && (time >>> 32) - (Keys.getLong(usage.imageId(), 0) >>> 32) < MAX_REUSE_SECONDS) { byte[] image = image(usage.imageId());
             // Deltas grow as the document drifts from its image. A new image at most doubles what they have cost.
             Optional<byte[]> delta = BsonDelta.between(image, document)
                     .filter(bytes -> usage.deltaBytes() + bytes.length <= document.length);
@@ -147,7 +149,11 @@ public final class OplogImages {
         return usage != null && Usage.decode(usage).lastUse() > entry.time();
     }
 
-    public static byte[] read(StoreSnapshot store, byte[] id) {
+    /** Returns the cluster time of the oldest image, or -1 if there is none. */
+public static long oldest(StoreSnapshot store) {
+ try (Rows images = store.rows(Family.OPLOG, key(IMAGE), key(IMAGE + 1))) { return images.first() ? Keys.getLong(images.key(), key(IMAGE).length) : -1; } }
+
+public static byte[] read(StoreSnapshot store, byte[] id) {
         return Objects.requireNonNull(store.stored(Family.OPLOG, key(IMAGE, id)), "the base image");
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.node.apply;
 
+import io.ostraka.storage.Family;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.error.ErrorCode;
@@ -245,7 +246,16 @@ public final class StateMachine implements ReplicatedState {
         log.trim();
     }
 
-    /** Deletes the history beyond the limits, and the dropped data that only it needed. */
+    /** Deletes the journal, whose reused segments hold former writes. Throws under {@code fsyncLock}. */
+public void restartJournal() {
+ engine.files().flushUnlessFrozen(); // Writes wait for the second flush, which is then short.
+ engine.files().whileUnfrozen("delete the journal", () -> exclusively(() -> { if (!stopped) { log.restart(); } }));
+}
+
+/** Writes a batch that changes nothing, so that the next flush creates a file. */
+public void touch() { writeDerived(batch -> batch.delete(Family.META, new byte[1])); }
+
+/** Deletes the history beyond the limits, and the dropped data that only it needed. */
     public void expireHistory(HistoryLimits limits) {
         writeDerived(batch -> {
             stored.history().expire(limits, state().time(), batch);

@@ -1,5 +1,6 @@
 package io.ostraka.node.command;
 
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.command.admin.ConcernDefaults;
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.MapReduceCommand;
@@ -176,8 +177,9 @@ public final class NodeCommands {
                         .withParser(ConcernDefaults::parse)
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member.set()));
-        all.addAll(new ClusterSettingsCommands(
-                        member.rules(), !member.settings().guard().equals(PlacementGuard.OPEN), member::formatVersion, member::upgradeFormat)
+        all.add(DiagnosticSpecs.ERASURE_STATUS.handle((_, _) -> member.erasure().report()));
+all.addAll(new ClusterSettingsCommands(
+                        member.rules(), !member.settings().guard().equals(PlacementGuard.OPEN), member::formatVersion, member.erasure()::check, member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }

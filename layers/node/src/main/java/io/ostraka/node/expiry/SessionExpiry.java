@@ -27,7 +27,7 @@ public final class SessionExpiry {
     public static final Duration INTERVAL = Duration.ofMinutes(5);
 
     /** The minimum time that a record is kept after its last write. */
-    private static final Duration RETENTION = Duration.ofMinutes(30);
+    public static final Duration RETENTION = Duration.ofMinutes(30);
 
     private final WriteUnits units;
     private final Snapshots snapshots;
@@ -41,26 +41,30 @@ public final class SessionExpiry {
         this.clock = clock;
     }
 
-    public void run(Operation operation) {
-        long before = clock.wallMillis() - RETENTION.toMillis();
-        deleteRecords(before, operation);
+    /** Deletes the session records beyond an age, or the usual one if that is less. Returns the time of the oldest one left. */
+public long expire(Duration maxAge, Operation operation) {
+ var _ = deleteRecords(clock.wallMillis() - Math.min(maxAge.toMillis(), RETENTION.toMillis()), operation);
+ return deleteRecords(Long.MIN_VALUE, operation); }
+
+public void run(Operation operation) { long before = clock.wallMillis() - RETENTION.toMillis(); var _ = deleteRecords(before, operation);
         OutcomeCleaner cleaner = new OutcomeCleaner(units);
         while (cleaner.deleteBatch(before, operation) > 0) {
             operation.checkAlive();
         }
     }
 
-    private void deleteRecords(long before, Operation operation) {
+    /** Returns the time of the oldest record that it found, or {@link Long#MAX_VALUE}. */
+private long deleteRecords(long before, Operation operation) {
+long oldest = Long.MAX_VALUE;
         List<RawDocument> old = new ArrayList<>();
         try (Snapshot snapshot = snapshots.open()) {
             Optional<CollectionEntry> collection = snapshot.find(ReservedCollections.TRANSACTIONS);
-            if (collection.isEmpty()) {
-                return;
-            }
+            if (collection.isEmpty()) { return oldest; }
             try (RecordCursor rows = snapshot.stored(collection.get()).scan()) {
                 while (rows.next()) {
                     SessionRecord record = SessionRecord.of(rows.document());
-                    if (record.wallMillis() < before) {
+                    oldest = Math.min(oldest, record.wallMillis());
+if (record.wallMillis() < before) {
                         old.add(record.lsid());
                     }
                 }
@@ -69,7 +73,6 @@ public final class SessionExpiry {
 
         for (int from = 0; from < old.size(); from += WriteLimits.BACKGROUND_DOCUMENTS) {
             int to = Math.min(old.size(), from + WriteLimits.BACKGROUND_DOCUMENTS);
-            var _ = sessions.forget(old.subList(from, to), before, operation);
-        }
-    }
+            var _ = sessions.forget(old.subList(from, to), before, operation); }
+return oldest; }
 }

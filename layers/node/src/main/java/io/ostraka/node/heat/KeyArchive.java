@@ -121,4 +121,11 @@ final class KeyArchive {
                 total,
                 KeyHistory.pack(keys));
     }
+
+
+void discardBefore(long millis) {
+ pending.removeIf(window -> window.startMillis() < millis);
+ merged.removeIf(window -> window.startMillis() < millis);
+ pendingBytes = pending.stream().mapToLong(KeyHistory.Window::bytes).sum();
+ mergedBytes = merged.stream().mapToLong(KeyHistory.Window::bytes).sum(); }
 }

@@ -111,4 +111,7 @@ final class OperationSampler {
         }
         return samples;
     }
+
+
+void discardBefore(long millis) { history.discardBefore(millis); }
 }

@@ -69,4 +69,8 @@ final class ProfileCollection implements VirtualSource {
             bytes -= entries.remove().size();
         }
     }
+
+
+synchronized void discardBefore(long wallMillis) {
+ for (; !entries.isEmpty() && entries.element().get("ts").asDateTime().getValue() < wallMillis; first++) { bytes -= entries.remove().size(); } }
 }

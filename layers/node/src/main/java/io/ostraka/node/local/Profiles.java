@@ -124,4 +124,7 @@ public final class Profiles implements ProfileStore {
             boolean unused = drop(new Namespace(database, NAME));
         }
     }
+
+
+public void discardBefore(long wallMillis) { profiles.values().forEach(profile -> profile.discardBefore(wallMillis)); }
 }

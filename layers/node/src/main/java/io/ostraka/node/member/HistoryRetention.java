@@ -1,5 +1,7 @@
 package io.ostraka.node.member;
 
+import java.time.Duration;
+import java.util.Optional;
 import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
@@ -33,14 +35,15 @@ public final class HistoryRetention {
     public static final long UNSET = -1;
 
     private static final Logger LOG = LoggerFactory.getLogger(HistoryRetention.class);
-    private static final long DEFAULT_WINDOW_SECONDS = 3_600;
+    static final long DEFAULT_WINDOW_SECONDS = 3_600;
 
     private final StateMachine machine;
     private final Snapshots snapshots;
     private final DiskMonitor monitor;
 
     private final Supplier<OptionalLong> clusterWindowSeconds;
-    private final HistoryBudget budget;
+    private final Supplier<Optional<Duration>> deletedDataRetention;
+private final HistoryBudget budget;
     private volatile LongSupplier diskBytes;
     private volatile Function<Snapshot, List<HistoryBudget.Orphans>> orphans = _ -> List.of();
     private volatile long ownWindowSeconds = UNSET;
@@ -52,7 +55,8 @@ public final class HistoryRetention {
             StateMachine machine,
             Snapshots snapshots,
             DiskMonitor monitor,
-            Supplier<OptionalLong> clusterWindowSeconds) {
+            Supplier<OptionalLong> clusterWindowSeconds, Supplier<Optional<Duration>> deletedDataRetention) {
+this.deletedDataRetention = deletedDataRetention;
         this.machine = machine;
         this.snapshots = snapshots;
         this.monitor = monitor;
@@ -107,7 +111,7 @@ public final class HistoryRetention {
                     HistoryLimits.BASE_WINDOW_SECONDS);
         }
         limited = affordableFrom != 0;
-        return HistoryLimits.of(configured.orElse(DEFAULT_WINDOW_SECONDS), affordableFrom, neededFrom, diskLow);
+        return HistoryLimits.of(windowSeconds(), affordableFrom, neededFrom, diskLow);
     }
 
     /**
@@ -137,8 +141,7 @@ public final class HistoryRetention {
         }
     }
 
-    private long windowSeconds() {
-        return configuredWindowSeconds().orElse(DEFAULT_WINDOW_SECONDS);
+    long windowSeconds() { return Math.min(configuredWindowSeconds().orElse(DEFAULT_WINDOW_SECONDS), deletedDataRetention.get().map(Duration::toSeconds).orElse(Long.MAX_VALUE));
     }
 
     private OptionalLong configuredWindowSeconds() {

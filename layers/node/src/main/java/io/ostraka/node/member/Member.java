@@ -1,5 +1,6 @@
 package io.ostraka.node.member;
 
+import io.ostraka.node.expiry.OplogTruncator;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -133,6 +134,7 @@ public final class Member implements AutoCloseable {
     private final StoredConcerns concerns;
     private final StoredRules rules;
     private final HistoryRetention history;
+private final MemberErasure erasure;
 
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
@@ -237,7 +239,7 @@ public final class Member implements AutoCloseable {
                 // The database local keeps the shortest history.
                 () -> owner.isPresent()
                         ? OptionalLong.of(0)
-                        : rules.all().parameters().historyWindowSeconds());
+                        : rules.all().parameters().historyWindowSeconds(), this::deletedDataRetention);
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
@@ -267,7 +269,9 @@ public final class Member implements AutoCloseable {
                     atomicWrite, set.format()::checkMembers, internal("raiseFormat", Deadline.never(settings.clock())));
             return () -> {};
         });
-        primaryServices.add(term -> PrimaryTasks.start(this, () -> oplogNeededFrom.getAsLong(), term));
+        OplogTruncator oplog = new OplogTruncator(units, snapshots, settings.clock(), oplogBounds, () -> oplogNeededFrom.getAsLong());
+primaryServices.add(term -> PrimaryTasks.start(this, oplog, term));
+erasure = new MemberErasure(this, machine, oplog, tasks);
     }
 
     private static DiskAdmission diskAdmission(MemberSettings settings, Engine engine) {
@@ -436,6 +440,7 @@ public final class Member implements AutoCloseable {
         transactions().expire(now);
 
         backups.expire();
+erasure.startIfEnabled();
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
             engine.tuneCompaction();
@@ -656,7 +661,11 @@ public final class Member implements AutoCloseable {
         return history;
     }
 
-    public StoredRules rules() {
+    public MemberErasure erasure() { return erasure; }
+
+Optional<Duration> deletedDataRetention() { return rules.all().parameters().deletedDataRetention(); }
+
+public StoredRules rules() {
         return rules;
     }
 

@@ -32,7 +32,7 @@ final class PrimaryTasks {
 
     private PrimaryTasks() {}
 
-    static AutoCloseable start(Member member, LongSupplier oplogNeededFrom, TaskScope term) {
+    static AutoCloseable start(Member member, OplogTruncator oplog, TaskScope term) {
         WriteUnits units = member.writeUnits();
         Snapshots snapshots = member.snapshots();
         PlacementGuard guard = member.settings().guard();
@@ -44,7 +44,7 @@ final class PrimaryTasks {
         task.apply("index-builds").once(member.indexes()::resume);
         task.apply("temporary-collections").once(new TemporaryCollectionCleaner(units, member.collections())::run);
         task.apply("oplog-truncation")
-                .start(Trigger.NOW, new OplogTruncator(units, snapshots, clock, member.oplogBounds(), oplogNeededFrom));
+                .start(Trigger.NOW, oplog.copy());
         task.apply("ttl-monitor")
                 .start(
                         Trigger.NOW,

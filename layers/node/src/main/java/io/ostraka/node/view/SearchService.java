@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import java.util.function.BooleanSupplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.run.DocumentStream;
@@ -28,4 +29,11 @@ public interface SearchService {
 
     /** Waits until a collection's indexes are built and nearly current, so that a clone cannot outrun them. */
     void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption);
+
+
+/**
+ * Starts to remove the documents that have been deleted or replaced so far from the files of all indexes. One thread must poll the
+ * result, which continues the work, until it is true.
+ */
+BooleanSupplier erase();
 }

@@ -1,5 +1,6 @@
 package io.ostraka.node.view;
 
+import java.util.function.BooleanSupplier;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
@@ -56,7 +57,10 @@ public final class Snapshots {
         search = Optional.of(service);
     }
 
-    public SearchService search() {
+    /** Starts {@link SearchService#erase}, if this member can have search indexes. */
+public Optional<BooleanSupplier> eraseSearchIndexes() { return search.map(SearchService::erase); }
+
+public SearchService search() {
         return search.orElseThrow(
                 () -> ErrorCode.SEARCH_NOT_ENABLED.because("This database cannot have search indexes"));
     }

@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import java.util.List;
 import io.ostraka.core.file.Directories;
 import io.ostraka.replication.LogPosition;
 import java.io.IOException;
@@ -81,7 +82,11 @@ final class Checkpoints {
         }
     }
 
-    boolean isPurging() {
+    List<SegmentFile> segments() throws IOException { return SegmentFile.list(group); }
+
+void discardBefore(long index) { retention.discardBefore(index); }
+
+boolean isPurging() {
         return !purging.isDone();
     }
 

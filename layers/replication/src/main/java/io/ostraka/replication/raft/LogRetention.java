@@ -39,6 +39,7 @@ final class LogRetention {
     private final Clock clock;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
     private volatile boolean diskLow;
+private volatile long unwantedBefore = Long.MIN_VALUE;
 
     LogRetention(Path group, RaftLimits limits, Clock clock) {
         this.group = group;
@@ -84,13 +85,16 @@ final class LogRetention {
         diskLow = low;
     }
 
-    private boolean isRecent(Follower follower) {
+    /** Keeps the entries before an index only for a follower that needs them. */
+void discardBefore(long index) { unwantedBefore = index; }
+
+private boolean isRecent(Follower follower) {
         return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
     }
 
     /** Returns the last index that may be removed from the log. */
     long truncationIndex(long baseIndex) throws IOException {
-        long wanted = oldestIndex(State.UNREACHABLE, baseIndex - limits.keptEntries());
+        long wanted = oldestIndex(State.UNREACHABLE, Math.max(unwantedBefore, baseIndex - limits.keptEntries()));
         long keepFrom = oldestIndex(State.REPLICATING, Math.max(wanted, keptFloor()));
         keepFrom = oldestIndex(State.SYNCING, keepFrom);
         return Math.min(baseIndex, Math.max(keepFrom, resourceFloor(baseIndex))) - 1;

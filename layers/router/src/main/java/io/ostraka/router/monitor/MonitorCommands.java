@@ -1,5 +1,6 @@
 package io.ostraka.router.monitor;
 
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.command.dispatch.QueryRules;
 import static io.ostraka.router.monitor.Replies.adminCommand;
 import static io.ostraka.router.monitor.Replies.list;
@@ -109,7 +110,9 @@ this.rules = rules;
                 command(
                         DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMap.Request::parse),
                         (request, probe) -> new HeatMap(probe, probe.table(request.namespace()), request).build()),
-                command(DiagnosticSpecs.TENANT_STATS.withParser(TenantStats.Request::parse), (request, probe) -> new TenantStats(probe, dispatcher.get()).build(request, rules.tenants(), host)),
+                command(DiagnosticSpecs.ERASURE_STATUS.withParser(Fields::own), (_, probe) -> ErasureStatus.collect(probe, host).toDocument()),
+command(DiagnosticSpecs.ZONE_VIOLATIONS.withParser(Fields::own), (_, probe) -> ErasureStatus.collect(probe, host).withoutErasedHistory(services.config().ask(new BsonDocument(ShardingSpecs.ZONE_VIOLATIONS_ON_CONFIG, new BsonInt64(1)), probe.operation))),
+command(DiagnosticSpecs.TENANT_STATS.withParser(TenantStats.Request::parse), (request, probe) -> new TenantStats(probe, dispatcher.get()).build(request, rules.tenants(), host)),
 command(DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
                         this::broadcasts));
     }

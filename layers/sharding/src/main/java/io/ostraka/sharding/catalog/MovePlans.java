@@ -1,5 +1,6 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.sharding.balancer.Zone;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
@@ -302,18 +303,14 @@ if (ColocationGroup.of(catalog, namespace).isEmpty()) { ZoneGuard.check(catalog,
         }
         BsonDocument log = plan.brief();
         log.putAll(details);
-        catalog.replace(
-                placement,
-                removed,
-                added,
-                List.of(
-                        new CatalogStore.Change.Put(
-                                PLANS, plan.decided(Decision.COMMITTED).toBson()),
-                        catalog.changelogEntry(
-                                "moveChunk.commit", plan.namespace().toString(), log)));
-    }
+        List<CatalogStore.Change> changes = new ArrayList<>(List.of(
+  new CatalogStore.Change.Put(PLANS, plan.decided(Decision.COMMITTED).toBson()),
+  catalog.changelogEntry("moveChunk.commit", plan.namespace().toString(), log)));
+changes.addAll(ZoneDepartures.of(catalog, plan.namespace(), ZoneGuard.zonesOf(catalog, placement.row()).stream().filter(zone -> zone.range().overlaps(range)).map(Zone::name), plan.from()));
+catalog.replace(placement, removed, added, changes);
+}
 
-    /**
+/**
      * Aborts a plan unless it is already decided.
      *
      * @return the stored decision; aborted for a missing plan, because a committed one is kept until its donor has finished

@@ -1,5 +1,7 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.sharding.balancer.Zone;
+import java.util.Optional;
 import io.ostraka.core.placement.Namespace;
 import java.util.stream.Collectors;
 import java.util.Set;
@@ -35,30 +37,36 @@ private ZoneGuard() {}
 
     /** Throws IllegalOperation unless the shard may receive this range of the collection. */
     public static void check(ClusterCatalog catalog, CollectionRow collection, KeyRange range, ShardRow recipient) {
-        List<KeyRange> allowed = new ArrayList<>();
-        for (BsonDocument row : rows(catalog, collection.namespace())) {
-KeyRange zoned;
-            try {
-                zoned = range(collection.key(), row);
-            } catch (CommandException ofAnotherKey) {
-                continue;
-            }
-            String zone = row.getString("tag").getValue();
-            if (zoned.overlaps(range) && !recipient.zones().contains(zone)) {
-                throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "Cannot move data of '%s' to shard '%s': the range from %s to %s belongs to zone '%s', and that shard does not. Choose a shard of the zone, or change the zone range first.",
-                        collection.namespace(), recipient.id(), row.getDocument("min"), row.getDocument("max"), zone);
-            }
-            allowed.add(zoned);
-        }
-        if (!covers(allowed, range)) {
-            recipient.checkNotDedicated();
-        }
-    }
+        List<Zone> zones = zonesOf(catalog, collection).stream().filter(zone -> zone.range().overlaps(range)).toList();
+for (Zone zone : zones) {
+ if (!recipient.zones().contains(zone.name())) {
+  throw ErrorCode.ILLEGAL_OPERATION.because("Cannot move data of '%s' to shard '%s': it belongs to zone '%s', and that shard does not. Choose a shard of the zone, or change the zone's ranges first.", collection.namespace(), recipient.id(), zone.name());
+ } }
+if (!covers(zones, range)) { recipient.checkNotDedicated(); }
+}
 
-    private static boolean covers(List<KeyRange> parts, KeyRange whole) {
-        byte[] reached = whole.min();
-        for (KeyRange part : parts.stream().sorted().toList()) {
+/** Returns a collection's zones. A colocated collection has those of its leader. */
+public static List<Zone> zonesOf(ClusterCatalog catalog, CollectionRow collection) {
+ Optional<ColocationGroup> group = ColocationGroup.of(catalog, collection.namespace());
+ CollectionRow leader = group.map(ColocationGroup::leader).orElse(collection);
+ List<Zone> zones = new ArrayList<>();
+ for (BsonDocument row : rows(catalog, leader.namespace())) {
+  try {
+   BsonDocument bounds = new BsonDocument();
+   for (String side : List.of("min", "max")) {
+    BsonDocument bound = leader.key().bounds().complete(row.getDocument(side));
+    bounds.put(side, group.map(found -> found.translate(bound, collection.key())).orElse(bound));
+   }
+   zones.add(new Zone(range(collection.key(), bounds), row.getString("tag").getValue()));
+  } catch (CommandException _) {
+   // The balancer ignores a range of another key too.
+  } }
+ return zones;
+}
+
+public static boolean covers(List<Zone> zones, KeyRange whole) {
+byte[] reached = whole.min();
+        for (KeyRange part : zones.stream().map(Zone::range).sorted().toList()) {
             if (part.contains(reached)) {
                 reached = part.max();
             }
@@ -68,7 +76,7 @@ KeyRange zoned;
 
 
 /** Whether a zone confines data of the collection. A tenant that only has a shard of its own does not count. */
-static boolean isZoned(ClusterCatalog catalog, Namespace namespace) {
+public static boolean isZoned(ClusterCatalog catalog, Namespace namespace) {
  Set<String> dedicated = catalog.shards().stream().flatMap(shard -> shard.dedicatedZone().stream()).collect(Collectors.toSet());
  Namespace leader = ColocationGroup.of(catalog, namespace).map(group -> group.leader().namespace()).orElse(namespace);
  return rows(catalog, leader).stream().anyMatch(row -> row.containsKey(FORMER_ZONE) || !dedicated.contains(row.getString("tag").getValue()));

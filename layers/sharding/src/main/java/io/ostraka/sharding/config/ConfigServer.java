@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.sharding.config.zones.ZoneViolations;
 import io.ostraka.sharding.config.zones.TenantCommands;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.transaction.GlobalIndexWorker;
@@ -373,6 +374,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new BalancerCommands(services, balancer, moves, loads, blockers).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
+all.add(new ZoneViolations(services).command());
 all.addAll(new TenantCommands(services, zones, balancer::wake).all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());

@@ -49,7 +49,7 @@ final class ForeignShards {
                     return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
                             .append(
                                     ClusterParameters.SNAPSHOT_HISTORY,
-                                    services.settings().snapshotHistory())
+                                    services.settings().snapshotHistory()).append(ClusterParameters.DELETED_DATA_RETENTION, services.settings().deletedDataRetention())
                             .append(
                                     ClusterParameters.DIRECT_SHARD_ACCESS,
                                     ClusterParameters.directShardAccess(

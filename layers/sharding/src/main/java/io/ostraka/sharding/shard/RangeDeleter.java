@@ -159,7 +159,7 @@ public final class RangeDeleter {
     public void schedule(MigratedRange aborted) {
         RANGE_DELETIONS.put(
                 atomicWrite,
-                new RangeDeletionTask(aborted, Optional.empty(), clock.wallMillis(), Optional.empty()),
+                new RangeDeletionTask(aborted, Optional.empty(), clock.wallMillis(), Optional.empty(), 0),
                 operation());
         task.wake();
     }

@@ -16,12 +16,13 @@ import org.jspecify.annotations.NullMarked;
  * @param bounds the range as documents, for administrators; tasks of earlier releases and of aborted migrations lack it
  * @param notBeforeMillis the earliest wall clock time of the deletion
  * @param retention present if the deletion also waits for the snapshot history to pass the migration
+ * @param startTime the cluster time at which a committed migration started, or 0
  */
 @NullMarked
 public record RangeDeletionTask(
-        MigratedRange migration, Optional<BsonDocument> bounds, long notBeforeMillis, Optional<Retention> retention)
-        implements StateDocument {
+        MigratedRange migration, Optional<BsonDocument> bounds, long notBeforeMillis, Optional<Retention> retention, long startTime) implements StateDocument {
     private static final String HISTORY_START = "notBeforeHistoryStart";
+private static final String START_TIME = "migrationStart";
 
     /** The documents that a donor keeps until its snapshot history starts at {@code historyStart} or later. */
     public record Retention(DocumentSum documents, long historyStart) {}
@@ -38,20 +39,18 @@ public record RangeDeletionTask(
                 schedule.historyStart().isPresent()
                         ? Optional.of(new Retention(
                                 donor.documents(), schedule.historyStart().getAsLong()))
-                        : Optional.empty());
-    }
+                        : Optional.empty(), donor.startTime()); }
 
-    static RangeDeletionTask parse(BsonDocument stored) {
+public static RangeDeletionTask parse(BsonDocument stored) {
         return new RangeDeletionTask(
                 MigratedRange.parse(stored),
                 Optional.ofNullable(stored.getDocument("range", null)),
                 stored.getDateTime("notBefore").getValue(),
                 stored.get(HISTORY_START) instanceof BsonTimestamp start
                         ? Optional.of(new Retention(DocumentSum.in(stored), start.getValue()))
-                        : Optional.empty());
-    }
+                        : Optional.empty(), stored.getTimestamp(START_TIME, new BsonTimestamp()).getValue()); }
 
-    /** Repeats the collection's name and UUID in the fields that MongoDB's tools read. */
+/** Repeats the collection's name and UUID in the fields that MongoDB's tools read. */
     @Override
     public BsonDocument toBson() {
         BsonDocument stored = migration.toBson();
@@ -61,8 +60,8 @@ public record RangeDeletionTask(
                 .append("notBefore", new BsonDateTime(notBeforeMillis));
         retention.ifPresent(
                 kept -> kept.documents().putInto(stored).append(HISTORY_START, new BsonTimestamp(kept.historyStart())));
-        return stored;
-    }
+        if (startTime != 0) { stored.append(START_TIME, new BsonTimestamp(startTime)); }
+return stored; }
 
     @Override
     public UUID id() {

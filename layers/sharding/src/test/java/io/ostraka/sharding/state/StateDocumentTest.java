@@ -84,10 +84,7 @@ class StateDocumentTest {
         String common = "nss: 'd.c', collectionUuid: " + COLLECTION + ", notBefore: {$date: 9}";
         assertStoredAs(
                 RangeDeletionTask.ofDonor(DONOR, new RangeDeletionTask.Schedule(9, OptionalLong.empty())),
-                RangeDeletionTask::parse,
-                SUBJECT,
-                BOUNDS,
-                common);
+                RangeDeletionTask::parse, SUBJECT, BOUNDS, common, "migrationStart: Timestamp(0, 7)");
         RangeDeletionTask retained = RangeDeletionTask.ofDonor(
                 DONOR.withDocuments(SUM), new RangeDeletionTask.Schedule(9, OptionalLong.of(6)));
         assertStoredAs(
@@ -97,7 +94,7 @@ class StateDocumentTest {
                 BOUNDS,
                 common,
                 SUM_FIELDS,
-                "notBeforeHistoryStart: Timestamp(0, 6)");
+                "notBeforeHistoryStart: Timestamp(0, 6), migrationStart: Timestamp(0, 7)");
         assertThat(retained.isRetainedBy(5)).isTrue();
         assertThat(retained.isRetainedBy(6)).isFalse();
     }
@@ -105,7 +102,7 @@ class StateDocumentTest {
     @Test
     void rangeDeletionsOfEarlierReleasesAreRead() {
         assertThat(RangeDeletionTask.parse(BsonDocument.parse("{" + SUBJECT + ", notBefore: {$date: 9}}")))
-                .isEqualTo(new RangeDeletionTask(MIGRATION, Optional.empty(), 9, Optional.empty()));
+                .isEqualTo(new RangeDeletionTask(MIGRATION, Optional.empty(), 9, Optional.empty(), 0));
     }
 
     @Test

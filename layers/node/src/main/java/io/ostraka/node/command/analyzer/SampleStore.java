@@ -1,5 +1,6 @@
 package io.ostraka.node.command.analyzer;
 
+import io.ostraka.node.erasure.SampleExpiry;
 import io.ostraka.command.sampling.SampleBatch;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -28,9 +29,9 @@ import org.jspecify.annotations.NullMarked;
 /** Keeps sampled queries in {@code config.sampledQueries}, bounded in rate, bytes and age. Thread-safe. */
 @NullMarked
 public final class SampleStore {
-    private static final Namespace SAMPLES = new Namespace("config", "sampledQueries");
-    private static final long MAX_BYTES = 32L << 20;
-    private static final Duration LIFETIME = Duration.ofDays(7);
+    private static final Namespace SAMPLES = SampleExpiry.SAMPLES;
+private static final long MAX_BYTES = 32L << 20;
+    
     private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(2);
     private static final IndexDefinition EXPIRY = IndexDefinition.parse(
             RawDocument.of(BsonDocument.parse("{key: {expireAt: 1}, name: 'expireAt_1', expireAfterSeconds: 0}")));
@@ -67,7 +68,7 @@ public final class SampleStore {
         long quota = (long) (rate + ids.fraction());
         // A burst gets no more samples than a quiet second, so each of them stands for more queries.
         double weight = batch.seen() / Math.min(rate, batch.samples().size());
-        BsonDateTime expireAt = new BsonDateTime(clock.wallMillis() + LIFETIME.toMillis());
+        BsonDateTime expireAt = new BsonDateTime(clock.wallMillis() + SampleExpiry.LIFETIME.toMillis());
         List<RawDocument> documents = batch.samples().stream()
                 .limit(quota)
                 .map(sample -> new RawBuilder()

@@ -27,8 +27,10 @@ public final class ClusterSettingsCommands {
     private final StoredRules rules;
     private final boolean inCluster;
 private final IntSupplier format;
+private final Consumer<ClusterParameters> retentionCheck;
 
-    public ClusterSettingsCommands(StoredRules rules, boolean inCluster, IntSupplier format, Consumer<Operation> formatUpgrade) {
+    public ClusterSettingsCommands(StoredRules rules, boolean inCluster, IntSupplier format, Consumer<ClusterParameters> retentionCheck, Consumer<Operation> formatUpgrade) {
+this.retentionCheck = retentionCheck;
 this.format = format;
         this.rules = rules;
         this.inCluster = inCluster;
@@ -74,7 +76,9 @@ AdminSpecs.GET_CLUSTER_PARAMETER
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cluster parameter %s applies only to a sharded cluster. Set it through a router.", name);
         }
-        return change(now -> now.with(parameter), operation);
+        if (name.equals(ClusterParameters.DELETED_DATA_RETENTION)) { DataFormat.TENANTS.require(name, format.getAsInt()); }
+boolean retains = name.equals(ClusterParameters.DELETED_DATA_RETENTION) || name.equals(ClusterParameters.SNAPSHOT_HISTORY);
+return change(now -> { ClusterRules changed = now.with(parameter); if (retains) { retentionCheck.accept(changed.parameters()); } return changed; }, operation);
     }
 
     private BsonDocument configureTenants(TenantFields.Change wanted, Operation operation) {

@@ -178,8 +178,7 @@ public final class MoveCollectionCommands {
         }
         CollectionRow row = services.lookup().sharded(request.namespace, operation);
         ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
-CollectionRow zoned = ColocationGroup.of(services.catalog(), row.namespace()).map(ColocationGroup::leader).orElse(row);
-ZoneGuard.check(services.catalog(), zoned, new KeyRange(zoned.key().lowest(), zoned.key().highest()), services.catalog().shard(taker));
+ZoneGuard.check(services.catalog(), row, new KeyRange(row.key().lowest(), row.key().highest()), services.catalog().shard(taker));
         return copies.run(
                 row,
                 ReshardingOperations.Layout.whole(CollectionTracker.UNSHARDED_KEY, taker, Purpose.UNSHARD),

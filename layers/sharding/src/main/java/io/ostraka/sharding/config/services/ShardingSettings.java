@@ -72,7 +72,9 @@ public final class ShardingSettings {
         return parameters().snapshotHistory();
     }
 
-    public long hostReplacementSeconds() {
+    public BsonDocument deletedDataRetention() { return parameters().value(ClusterParameters.DELETED_DATA_RETENTION); }
+
+public long hostReplacementSeconds() {
         return parameters().hostReplacementSeconds();
     }
 

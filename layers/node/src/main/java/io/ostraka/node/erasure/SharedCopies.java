@@ -1,0 +1,65 @@
+package io.ostraka.node.erasure;
+
+import java.util.EnumMap;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.catalog.CollectionTrait;
+import java.util.Collections;
+import java.time.Duration;
+import java.util.List;
+import java.util.Map;
+import org.jspecify.annotations.NullMarked;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.RedoLog;
+import io.ostraka.node.series.SeriesSealer;
+import io.ostraka.node.view.Snapshot;
+
+/** Expires the replicated copies of deleted data on the primary, and records what is left in a mark. */
+@NullMarked
+final class SharedCopies {
+    private final Erasure.Parts parts;
+    private final Clock clock;
+
+    SharedCopies(Erasure.Parts parts) {
+        this.parts = parts;
+        clock = parts.background().clock();
+    }
+
+    void expire(Duration retention, ErasureMarks marks, Operation operation) {
+        long start = clock.wallMillis();
+        Map<ErasureHold, Long> since = new EnumMap<>(ErasureHold.class);
+        // Transfers and transactions are read first, because their end deletes data that the other steps must see.
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            since.putAll(parts.transfers().apply(snapshot));
+            snapshot.prepared().forEach(transaction -> since.merge(ErasureHold.PREPARED, Erasure.millisOf(transaction.time()), Math::min));
+        }
+        since.put(ErasureHold.SESSIONS, parts.sessions().expire(retention, operation));
+        since.put(ErasureHold.SAMPLES, SampleExpiry.deleteOlder(parts.writer(), parts.snapshots(), start - Erasure.interval(retention).toMillis(), operation));
+        for (CollectionEntry series : parts.snapshots().catalog().all(CollectionTrait.TIME_SERIES)) {
+            if (isSealed(series)) {
+                new SeriesSealer(parts.units(), parts.guard(), series, operation).runThoroughly(parts.background());
+            }
+        }
+        long clearBefore = Math.max(
+                marks.newest().map(ErasureMarks.Mark::clearBeforeMillis).orElse(0L),
+                Math.min(start, Collections.min(since.values())));
+        List<ErasureHold> holds = since.keySet().stream()
+                .filter(hold -> since.getOrDefault(hold, start) < start - retention.toMillis() / 2)
+                .toList();
+        ErasureMarks.Mark mark;
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            mark = new ErasureMarks.Mark(
+                    start, clearBefore, snapshot.time(), snapshot.position().incarnation(), snapshot.position().index(),
+                    RedoLog.load(snapshot.store()).end());
+        }
+        marks.with(mark, holds).store(parts.writer(), operation);
+        // The oplog always keeps its last entry, so an idle replica set needs one after the mark.
+        parts.writer().noop(operation);
+    }
+
+    private boolean isSealed(CollectionEntry series) {
+        try (Snapshot snapshot = parts.snapshots().open()) {
+            return snapshot.store().isSealed(series.ident());
+        }
+    }
+}

@@ -1,0 +1,36 @@
+package io.ostraka.sharding.catalog;
+
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import java.util.List;
+import io.ostraka.core.placement.Namespace;
+import org.jspecify.annotations.NullMarked;
+import java.util.Set;
+import io.ostraka.core.placement.ShardId;
+import java.util.stream.Stream;
+
+/**
+ * Records in {@code config.zoneDepartures} when zoned data last left a shard outside its zone. That shard's history, oplog and files
+ * keep the data until {@code deletedDataRetention} has erased it.
+ */
+@NullMarked
+public final class ZoneDepartures {
+    public static final String COLLECTION = "zoneDepartures";
+
+    private ZoneDepartures() {}
+
+    /** Returns the changes for data of these zones that is leaving a shard now. */
+    static List<CatalogStore.Change> of(ClusterCatalog catalog, Namespace namespace, Stream<String> zones, ShardId from) {
+        Set<String> allowed = catalog.shard(from).tags();
+        return zones.distinct()
+                .filter(zone -> !allowed.contains(zone))
+                .<CatalogStore.Change>map(zone -> new CatalogStore.Change.Put(
+                        COLLECTION,
+                        new BsonDocument("_id", new BsonDocument("ns", new BsonString(namespace.toString()))
+                                        .append("zone", new BsonString(zone))
+                                        .append("shard", new BsonString(from.name())))
+                                .append("leftAt", new BsonDateTime(catalog.clock().wallMillis()))))
+                .toList();
+    }
+}

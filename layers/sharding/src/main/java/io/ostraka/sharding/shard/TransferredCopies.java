@@ -1,0 +1,34 @@
+package io.ostraka.sharding.shard;
+
+import java.util.EnumMap;
+import io.ostraka.node.erasure.Erasure;
+import io.ostraka.node.erasure.ErasureHold;
+import java.util.Map;
+import io.ostraka.sharding.state.MigrationDonorDocument;
+import org.jspecify.annotations.NullMarked;
+import io.ostraka.sharding.state.RangeDeletionTask;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.sharding.state.StateCollection;
+import java.util.stream.Stream;
+
+/** Finds the copies that migrations and reshardings keep on a shard. A deletion on the owner does not reach them at once. */
+@NullMarked
+public final class TransferredCopies {
+    private TransferredCopies() {}
+
+    /** Returns the earliest wall-clock time of a deletion that each kind of copy may have missed, or 0 if that is unknown. */
+    public static Map<ErasureHold, Long> since(Snapshot snapshot) {
+        Map<ErasureHold, Long> since = new EnumMap<>(ErasureHold.class);
+        Stream.of(
+                        StateCollection.MIGRATION_DONORS.all(snapshot).stream().map(MigrationDonorDocument::startTime),
+                        StateCollection.MIGRATION_RECIPIENTS.all(snapshot).stream().map(recipient -> recipient.position().upTo()),
+                        StateCollection.RANGE_DELETIONS.all(snapshot).stream().map(RangeDeletionTask::startTime))
+                .flatMap(times -> times)
+                .forEach(time -> since.merge(ErasureHold.ORPHANS, Erasure.millisOf(time), Math::min));
+        if (!StateCollection.RESHARD_DONORS.all(snapshot).isEmpty()
+                || snapshot.catalog().all().stream().anyMatch(collection -> collection.namespace().collection().startsWith("system.resharding."))) {
+            since.put(ErasureHold.RESHARDING, 0L);
+        }
+        return since;
+    }
+}

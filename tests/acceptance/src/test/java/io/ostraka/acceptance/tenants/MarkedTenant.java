@@ -1,0 +1,83 @@
+package io.ostraka.acceptance.tenants;
+
+import io.ostraka.acceptance.support.Admin;
+import java.util.concurrent.atomic.AtomicReference;
+import io.ostraka.acceptance.support.Awaiting;
+import org.bson.Document;
+import java.time.Duration;
+import java.util.stream.IntStream;
+import java.util.List;
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoCollection;
+import com.mongodb.client.MongoDatabase;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.model.FindOneAndUpdateOptions;
+import com.mongodb.client.model.Filters;
+import com.mongodb.client.model.Updates;
+import java.util.Date;
+
+/** A tenant whose name is a marker, with documents in every kind of copy that a member keeps, beside a tenant that stays. */
+public record MarkedTenant(MongoClient client) {
+    public static final String MARKER = "q7Zk2Xw9Jv4Rb8Ty";
+    private static final String OTHER = "other";
+    private static final List<String> COLLECTIONS = List.of("users", "notes", "readings");
+
+    private MongoDatabase database() {
+        return client.getDatabase("saas");
+    }
+
+    private MongoCollection<Document> collection(String name) {
+        return database().getCollection(name);
+    }
+
+    public void write() {
+        database().runCommand(Document.parse("{create: 'users', changeStreamPreAndPostImages: {enabled: true}}"));
+        database().runCommand(Document.parse("{create: 'readings', timeseries: {timeField: 't', metaField: 'sensor'}}"));
+        collection("users").createIndex(new Document("email", 1));
+        for (String tenant : List.of(MARKER, OTHER)) {
+            collection("users").insertMany(IntStream.range(0, 50).mapToObj(i -> new Document("tenant", tenant).append("email", tenant + i)).toList());
+            collection("users").findOneAndUpdate(Filters.eq("email", tenant + 1), Updates.set("seen", true), new FindOneAndUpdateOptions());
+            collection("notes").insertMany(IntStream.range(0, 200)
+                    .mapToObj(i -> new Document("tenant", i == 0 ? tenant : OTHER).append("text", "note " + i + " " + (i == 0 ? tenant : "")))
+                    .toList());
+            collection("users").insertOne(new Document("_id", tenant).append("tenant", tenant).append("large", "x".repeat(20_000)));
+            collection("users").updateOne(Filters.eq("_id", tenant), Updates.set("n", 1));
+        }
+        // A value that is overwritten in a large document stays in the base image of its oplog entries.
+        collection("users").updateOne(Filters.eq("_id", OTHER), Updates.set("friend", MARKER));
+        collection("readings").insertMany(IntStream.range(0, 1_000)
+                .mapToObj(i -> new Document("t", new Date(i)).append("sensor", 1).append("tenant", i % 100 == 0 ? MARKER : OTHER))
+                .toList());
+        collection("dropped").insertOne(new Document("tenant", MARKER));
+        database().runCommand(Document.parse("{createSearchIndexes: 'notes', indexes: [{name: 'default', definition: {mappings: {dynamic: true}, storedSource: true}}]}"));
+        Awaiting.await(() -> collection("notes").listSearchIndexes().first().getBoolean("queryable"));
+    }
+
+    /** Returns a time after the deletion. */
+    public Date delete() {
+        COLLECTIONS.forEach(name -> assertThat(collection(name).deleteMany(Filters.eq("tenant", MARKER)).getDeletedCount()).isPositive());
+        collection("users").updateOne(Filters.eq("_id", OTHER), Updates.unset("friend"));
+        collection("dropped").drop();
+        return new Date();
+    }
+
+    public void awaitErased(Date deleted) {
+        Admin admin = new Admin(client);
+        AtomicReference<Document> last = new AtomicReference<>();
+        try {
+            Awaiting.await(Duration.ofMinutes(2), () -> {
+                last.set(admin.run("{erasureStatus: 1}"));
+                return last.get().get("erasedBefore", new Date(0)).after(deleted);
+            });
+        } catch (AssertionError late) {
+            throw new AssertionError("The data was not erased: " + last.get(), late);
+        }
+    }
+
+    public void checkOthersRemain() {
+        assertThat(collection("users").countDocuments()).isEqualTo(51);
+        assertThat(collection("readings").countDocuments()).isEqualTo(990);
+        assertThat(collection("notes").aggregate(List.of(Document.parse("{$search: {text: {query: 'note', path: 'text'}}}")))).hasSize(399);
+    }
+}
