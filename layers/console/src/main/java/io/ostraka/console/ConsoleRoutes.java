@@ -29,7 +29,8 @@ final class ConsoleRoutes {
             "chunkMap",
             "keyHeatMap",
             "broadcastQueries",
-            "shardKeyReport", "tenantStats");
+            "shardKeyReport",
+            "tenantStats");
     private static final Pattern FILE = Pattern.compile("/([a-z-]+|uPlot(?:\\.iife)?\\.min)\\.(html|css|js|svg)");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");

@@ -54,7 +54,7 @@ final class IndexFeeder implements Closeable {
     private final RecordWriter records;
     private final Directory directory;
     private final SearchMergePolicy mergePolicy;
-private final IndexWriter writer;
+    private final IndexWriter writer;
     private volatile IndexCheckpoint checkpoint;
     private @Nullable IndexCheckpoint committed;
 
@@ -71,7 +71,7 @@ private final IndexWriter writer;
         // A search after each write flushes tiny segments, most of which are merged before they reach the disk.
         directory = new NRTCachingDirectory(open(path), 0.25, 1);
         mergePolicy = new SearchMergePolicy(mappings, () -> !checkpoint.built(), spareBytes);
-writer = new IndexWriter(
+        writer = new IndexWriter(
                 directory,
                 RecordWriter.config(mappings)
                         .setMergePolicy(mergePolicy)
@@ -208,9 +208,12 @@ writer = new IndexWriter(
     }
 
     /** Rewrites segments in the background, without their deleted documents. */
-void rewrite(Set<String> segments) throws IOException { mergePolicy.rewrite(segments); writer.maybeMerge(); }
+    void rewrite(Set<String> segments) throws IOException {
+        mergePolicy.rewrite(segments);
+        writer.maybeMerge();
+    }
 
-void commit() throws IOException {
+    void commit() throws IOException {
         if (!checkpoint.equals(committed) || writer.hasUncommittedChanges()) {
             Map<String, String> data = new HashMap<>(checkpoint.toCommitData());
             data.put(

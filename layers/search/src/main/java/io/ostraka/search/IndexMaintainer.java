@@ -1,8 +1,5 @@
 package io.ostraka.search;
 
-import io.ostraka.node.view.Snapshot;
-import java.io.UncheckedIOException;
-import java.util.function.BooleanSupplier;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
@@ -12,8 +9,10 @@ import io.ostraka.core.time.Signal;
 import io.ostraka.node.apply.RecordLog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.query.search.SearchIndexSpec;
 import java.io.IOException;
+import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -29,6 +28,7 @@ import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BooleanSupplier;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
@@ -96,20 +96,33 @@ final class IndexMaintainer implements AutoCloseable {
     }
 
     /** Waits for each directory that exists now: until it is deleted, or until its index has been rewritten. */
-BooleanSupplier erase() {
- Map<Path, SegmentEraser> erasers = new HashMap<>();
- try (Snapshot view = parts.snapshots().open()) {
-  for (Path directory : Directories.list(parts.directory(), "[0-9]+-[0-9a-f]+")) {
-   int ident = Integer.parseInt(String.valueOf(directory.getFileName()).split("-", 2)[0]);
-   erasers.put(directory, new SegmentEraser(new RecordLog(ident).head(view.store()).map(RecordLog.Position::count).orElse(0L)));
-  }
- } catch (IOException e) { throw new UncheckedIOException(e); }
- return () -> {
-  erasers.entrySet().removeIf(each -> Files.notExists(each.getKey()) || all().stream().anyMatch(index -> index.path.equals(each.getKey()) && index.erase(each.getValue())));
-  return erasers.isEmpty(); };
-}
+    BooleanSupplier erase() {
+        Map<Path, SegmentEraser> erasers = new HashMap<>();
+        try (Snapshot view = parts.snapshots().open()) {
+            for (Path directory : Directories.list(parts.directory(), "[0-9]+-[0-9a-f]+")) {
+                int ident =
+                        Integer.parseInt(String.valueOf(directory.getFileName()).split("-", 2)[0]);
+                erasers.put(
+                        directory,
+                        new SegmentEraser(new RecordLog(ident)
+                                .head(view.store())
+                                .map(RecordLog.Position::count)
+                                .orElse(0L)));
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
+        return () -> {
+            erasers.entrySet()
+                    .removeIf(each -> Files.notExists(each.getKey())
+                            || all().stream()
+                                    .anyMatch(
+                                            index -> index.path.equals(each.getKey()) && index.erase(each.getValue())));
+            return erasers.isEmpty();
+        };
+    }
 
-private boolean round() {
+    private boolean round() {
         VectorInstructions.enable();
         boolean more = false;
         followCatalog();

@@ -1,6 +1,5 @@
 package io.ostraka.search;
 
-import java.util.function.BooleanSupplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
@@ -23,6 +22,7 @@ import java.nio.file.Files;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** The search indexes of one member. Without any, it has no thread or file. Thread-safe. */
@@ -78,10 +78,12 @@ public final class LuceneSearch implements SearchService, AutoCloseable {
     }
 
     @Override
-public BooleanSupplier erase() { return indexes.erase(); }
+    public BooleanSupplier erase() {
+        return indexes.erase();
+    }
 
-@Override
-public void checkIndexable(SearchIndexSpec index, RawDocument document) {
+    @Override
+    public void checkIndexable(SearchIndexSpec index, RawDocument document) {
         OversizedDocuments.checkWrite(index, document);
     }
 

@@ -219,13 +219,23 @@ final class SearchIndex {
     }
 
     /** Takes a step of an erasure, and returns whether it has finished. */
-boolean erase(SegmentEraser eraser) {
- writing.lock();
- try {
-  return feeder != null && published != null && failure == null && !parts.snapshots().files().isFrozen() && !isDiskFull() && eraser.advance(feeder, publish(feeder), path);
- } catch (IOException | AlreadyClosedException e) { throw fail(e); } finally { unlock(); } }
+    boolean erase(SegmentEraser eraser) {
+        writing.lock();
+        try {
+            return feeder != null
+                    && published != null
+                    && failure == null
+                    && !parts.snapshots().files().isFrozen()
+                    && !isDiskFull()
+                    && eraser.advance(feeder, publish(feeder), path);
+        } catch (IOException | AlreadyClosedException e) {
+            throw fail(e);
+        } finally {
+            unlock();
+        }
+    }
 
-private static IntStream segmentSizes(DirectoryReader reader) {
+    private static IntStream segmentSizes(DirectoryReader reader) {
         return reader.leaves().stream().mapToInt(segment -> segment.reader().maxDoc());
     }
 

@@ -1,11 +1,11 @@
 package io.ostraka.search;
 
-import java.util.Set;
 import io.ostraka.core.memory.HeapShare;
 import io.ostraka.query.search.Mappings;
 import java.io.IOException;
 import java.util.Collection;
 import java.util.List;
+import java.util.Set;
 import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.stream.IntStream;
@@ -35,7 +35,7 @@ final class SearchMergePolicy extends FilterMergePolicy {
     private final long maxDocuments;
     private final BooleanSupplier building;
     private final LongSupplier spareBytes;
-private volatile Set<String> rewritten = Set.of();
+    private volatile Set<String> rewritten = Set.of();
 
     SearchMergePolicy(Mappings mappings, BooleanSupplier building, LongSupplier spareBytes) {
         super(new TieredMergePolicy()
@@ -68,14 +68,24 @@ private volatile Set<String> rewritten = Set.of();
     }
 
     /** Requests that each of these segments be merged by itself. */
-void rewrite(Set<String> segments) { rewritten = segments; }
+    void rewrite(Set<String> segments) {
+        rewritten = segments;
+    }
 
-@Override
-public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context)
+    @Override
+    public @Nullable MergeSpecification findMerges(MergeTrigger trigger, SegmentInfos segments, MergeContext context)
             throws IOException {
-        MergeSpecification rewrites = fitting(segments.asList().stream().filter(segment -> rewritten.contains(segment.info.name) && !context.getMergingSegments().contains(segment)).map(segment -> new OneMerge(List.of(segment))).toList(), context);
-if (!rewrites.merges.isEmpty()) { return rewrites; }
-List<SegmentCommitInfo> flushed = segments.asList().stream()
+        MergeSpecification rewrites = fitting(
+                segments.asList().stream()
+                        .filter(segment -> rewritten.contains(segment.info.name)
+                                && !context.getMergingSegments().contains(segment))
+                        .map(segment -> new OneMerge(List.of(segment)))
+                        .toList(),
+                context);
+        if (!rewrites.merges.isEmpty()) {
+            return rewrites;
+        }
+        List<SegmentCommitInfo> flushed = segments.asList().stream()
                 .filter(segment -> segment.info.maxDoc() <= FLUSH_DOCUMENTS
                         && !context.getMergingSegments().contains(segment))
                 .toList();

@@ -1,21 +1,20 @@
 package io.ostraka.search;
 
-import java.util.Collections;
-import java.util.stream.Collectors;
 import io.ostraka.core.file.Directories;
-import java.nio.file.Files;
-import java.util.HashSet;
 import java.io.IOException;
-import org.jspecify.annotations.NullMarked;
-import org.jspecify.annotations.Nullable;
+import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.function.Predicate;
+import java.util.Collections;
+import java.util.HashSet;
 import java.util.Set;
-
+import java.util.function.Predicate;
+import java.util.stream.Collectors;
 import org.apache.lucene.index.DirectoryReader;
+import org.apache.lucene.index.IndexFileNames;
 import org.apache.lucene.index.LeafReaderContext;
 import org.apache.lucene.index.SegmentReader;
-import org.apache.lucene.index.IndexFileNames;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Removes the documents that were deleted before a request from the files of one index. It rewrites the segments with deletions
@@ -51,7 +50,8 @@ final class SegmentEraser {
         if (replaced == null) {
             replaced = new HashSet<>(Directories.list(directory, "_.*"));
         }
-        replaced.removeIf(file -> Files.notExists(file) || segments.contains(IndexFileNames.parseSegmentName(String.valueOf(file.getFileName()))));
+        replaced.removeIf(file -> Files.notExists(file)
+                || segments.contains(IndexFileNames.parseSegmentName(String.valueOf(file.getFileName()))));
         return replaced.isEmpty();
     }
 

@@ -1,6 +1,5 @@
 package io.ostraka.sharding;
 
-import io.ostraka.sharding.shard.TransferredCopies;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
@@ -51,6 +50,7 @@ import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.ShardStateCommands;
 import io.ostraka.sharding.shard.SplitCommand;
 import io.ostraka.sharding.shard.Splitter;
+import io.ostraka.sharding.shard.TransferredCopies;
 import io.ostraka.sharding.shard.VersionCommands;
 import io.ostraka.sharding.shard.WriteBlockCleaner;
 import io.ostraka.sharding.state.MigrationDonorDocument;
@@ -239,7 +239,7 @@ public final class ShardServer implements AutoCloseable {
                 clock));
         member.keepOplogFrom(this::followedFrom);
         member.history().countOrphansWith(RetainedOrphans::list);
-member.erasure().findTransfersWith(TransferredCopies::since);
+        member.erasure().findTransfersWith(TransferredCopies::since);
         parts.guard()
                 .open(new ShardGuard.Parts(
                         member.snapshots(),

@@ -53,7 +53,7 @@ public final class Engine implements AutoCloseable {
     private final StoreFiles files;
     private final AtomicInteger compactions = new AtomicInteger();
     private final AtomicInteger replacements = new AtomicInteger();
-private volatile int maxOpenFiles;
+    private volatile int maxOpenFiles;
     private volatile boolean closed;
     private volatile boolean shuttingDown;
     private volatile StorageFailure failure;
@@ -118,7 +118,7 @@ private volatile int maxOpenFiles;
             watches.forEach(WriteListener::storeReplaced);
             idle.closeAll();
             replacements.incrementAndGet();
-closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
+            closed = true; // Stays set if the replacement fails, so that the closed native handles are never used.
             opened.close();
             FolderCopy.replace(folder, checkpoint);
             opened = StoreHandles.open(folder, resources);
@@ -133,9 +133,11 @@ closed = true; // Stays set if the replacement fails, so that the closed native 
     }
 
     /** Returns how often {@link #replaceBy} has run. */
-public int replacements() { return replacements.get(); }
+    public int replacements() {
+        return replacements.get();
+    }
 
-public Batch batch() {
+    public Batch batch() {
         return new Batch(this);
     }
 

@@ -115,9 +115,11 @@ public final class RangeSweep {
     }
 
     /** Whether a file can hold something from before this sweep. */
-boolean mayPrecede(SstFileMetaData file) { return file.smallestSeqno() <= sequence; }
+    boolean mayPrecede(SstFileMetaData file) {
+        return file.smallestSeqno() <= sequence;
+    }
 
-/** RocksDB sets sequence numbers to 0 once nothing older remains. */
+    /** RocksDB sets sequence numbers to 0 once nothing older remains. */
     private boolean isCandidate(SstFileMetaData file) {
         return file.largestSeqno() > 0
                 && mayPrecede(file)

@@ -1,21 +1,20 @@
 package io.ostraka.storage;
 
-import java.util.Arrays;
-import java.util.function.BooleanSupplier;
-import io.ostraka.core.time.Clock;
-import java.util.function.Consumer;
-import io.ostraka.core.file.Directories;
 import io.ostraka.core.error.ErrorCode;
-import java.nio.file.Files;
-import java.util.HashSet;
+import io.ostraka.core.file.Directories;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
-import java.nio.file.Path;
-import java.util.Set;
-import java.util.stream.Stream;
-
 import java.lang.reflect.Constructor;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.util.Arrays;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Set;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 import org.rocksdb.MutableDBOptions;
 
 /**
@@ -38,7 +37,13 @@ public final class StoreEraser {
         byte[] end = new byte[2 * Long.BYTES];
         Arrays.fill(end, (byte) -1);
         sweeps = Stream.of(Family.values())
-                .map(family -> new RangeSweep(engine, new TableListing(engine, family, clock), new byte[1], end, RangeSweep.Target.OLD_VERSIONS, Long.MAX_VALUE))
+                .map(family -> new RangeSweep(
+                        engine,
+                        new TableListing(engine, family, clock),
+                        new byte[1],
+                        end,
+                        RangeSweep.Target.OLD_VERSIONS,
+                        Long.MAX_VALUE))
                 .toList();
         released = engine.olderSnapshots().closedIf(_ -> true);
     }
@@ -63,11 +68,14 @@ public final class StoreEraser {
                 runner.accept(sweep::step);
             }
         }
-        // RocksDB can end a compaction early without an error. It clears the sequence numbers of a file that has no old data.
+        // RocksDB can end a compaction early without an error. It clears the sequence numbers of a file that has no old
+        // data.
         boolean skipped = engine.withStore(
                 "list the table files",
                 store -> store.database().getLiveFilesMetaData().stream()
-                        .anyMatch(file -> file.largestSeqno() > 0 && before.contains(Path.of(file.path(), file.fileName())) && sweeps.getFirst().mayPrecede(file)));
+                        .anyMatch(file -> file.largestSeqno() > 0
+                                && before.contains(Path.of(file.path(), file.fileName()))
+                                && sweeps.getFirst().mayPrecede(file)));
         if (skipped) {
             throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because("A compaction was interrupted");
         }
@@ -104,7 +112,8 @@ public final class StoreEraser {
     private void limitManifest(long bytes, int growthPercent) {
         MutableDBOptions options;
         try {
-            Constructor<MutableDBOptions> constructor = MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
+            Constructor<MutableDBOptions> constructor =
+                    MutableDBOptions.class.getDeclaredConstructor(String[].class, String[].class);
             constructor.setAccessible(true);
             options = constructor.newInstance(
                     new String[] {"max_manifest_file_size", "max_manifest_space_amp_pct"},
@@ -112,10 +121,16 @@ public final class StoreEraser {
         } catch (ReflectiveOperationException e) {
             throw new LinkageError("This version of RocksDB has other options", e);
         }
-        engine.files().whileUnfrozen("erase deleted data", () -> engine.withStore("limit the manifest", store -> { store.database().setDBOptions(options); return true; }));
-}
+        engine.files()
+                .whileUnfrozen(
+                        "erase deleted data",
+                        () -> engine.withStore("limit the manifest", store -> {
+                            store.database().setDBOptions(options);
+                            return true;
+                        }));
+    }
 
-/** Returns a condition that holds once the replaced files are deleted. Open iterators keep them. */
+    /** Returns a condition that holds once the replaced files are deleted. Open iterators keep them. */
     public BooleanSupplier replacedFilesDeleted() throws IOException {
         Set<Path> unused = new HashSet<>(Directories.list(engine.folder(), ".*\\.sst|MANIFEST-\\d+|ingest-.*"));
         return () -> {

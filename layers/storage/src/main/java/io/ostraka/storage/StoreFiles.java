@@ -130,11 +130,17 @@ public final class StoreFiles {
     }
 
     /** Runs work that changes files, and delays a freeze until its end. Throws ConflictingOperationInProgress if they are frozen. */
-public void whileUnfrozen(String action, Runnable work) {
- freezing.lock();
- try { checkNotFrozen(action); work.run(); } finally { freezing.unlock(); } }
+    public void whileUnfrozen(String action, Runnable work) {
+        freezing.lock();
+        try {
+            checkNotFrozen(action);
+            work.run();
+        } finally {
+            freezing.unlock();
+        }
+    }
 
-/** Runs periodic work that changes files. Skips it while they are frozen or other such work is running. */
+    /** Runs periodic work that changes files. Skips it while they are frozen or other such work is running. */
     public void unlessFrozen(Runnable work) {
         if (freezing.tryLock()) {
             try {

@@ -205,7 +205,10 @@ public final class MemberProcess implements AutoCloseable {
                     process.clock()));
             opened.add(search::close);
             member.snapshots().useSearch(search);
-member.erasure().limitBy(process.parameters().sessionTimeout(), process.parameters().testCommands());
+            member.erasure()
+                    .limitBy(
+                            process.parameters().sessionTimeout(),
+                            process.parameters().testCommands());
             member.history().setOrphanDelayMillis(settings.orphanDelayMillis);
             client.complete(foundation.client(member.clock()));
             foundation.slow().profileTo(member.profiles());

@@ -1,16 +1,16 @@
 package io.ostraka.command.admin;
 
-import java.time.Duration;
-import java.util.Optional;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.TreeMap;
 import org.bson.BsonArray;
@@ -38,8 +38,8 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
 
     public static final String DIRECT_SHARD_ACCESS = "directShardAccess";
     public static final String DELETED_DATA_RETENTION = "deletedDataRetention";
-private static final String SECONDS = "seconds";
-private static final String HOST_REPLACEMENT = "hostReplacement";
+    private static final String SECONDS = "seconds";
+    private static final String HOST_REPLACEMENT = "hostReplacement";
     private static final String AFTER = "afterSeconds";
     private static final int MIN_REPLACEMENT_SECONDS = 5;
     private static final String REJECT = "reject";
@@ -54,7 +54,10 @@ private static final String HOST_REPLACEMENT = "hostReplacement";
             new BsonDocument("preAndPostImages", new BsonDocument("expireAfterSeconds", new BsonString("off"))),
             DEFAULT_MAX_TIME,
             new BsonDocument(READS, new BsonInt64(0)),
-            DELETED_DATA_RETENTION, new BsonDocument(SECONDS, new BsonString("off")), DIRECT_SHARD_ACCESS, directShardAccess(false),
+            DELETED_DATA_RETENTION,
+            new BsonDocument(SECONDS, new BsonString("off")),
+            DIRECT_SHARD_ACCESS,
+            directShardAccess(false),
             HOST_REPLACEMENT,
             new BsonDocument(AFTER, new BsonInt32(300)),
             SNAPSHOT_HISTORY,
@@ -91,10 +94,14 @@ private static final String HOST_REPLACEMENT = "hostReplacement";
             return parameter;
         }
         if (name.equals(DELETED_DATA_RETENTION) && !value.equals(known(name))) {
- if (value.size() != 1 || seconds(value, SECONDS).orElse(0) == 0) {
-  throw BAD_VALUE.because("Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from 1 to %d or \"off\".", name, value, SECONDS, Integer.MAX_VALUE); }
- return parameter; }
-if (name.equals(HOST_REPLACEMENT)) {
+            if (value.size() != 1 || seconds(value, SECONDS).orElse(0) == 0) {
+                throw BAD_VALUE.because(
+                        "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from 1 to %d or \"off\".",
+                        name, value, SECONDS, Integer.MAX_VALUE);
+            }
+            return parameter;
+        }
+        if (name.equals(HOST_REPLACEMENT)) {
             if (value.size() != 1 || seconds(value, AFTER).orElse(0) < MIN_REPLACEMENT_SECONDS) {
                 throw BAD_VALUE.because(
                         "Invalid value for cluster parameter %s: %s. Expected {%s: N}, where N is an integer from %d to %d.",
@@ -141,11 +148,17 @@ if (name.equals(HOST_REPLACEMENT)) {
     }
 
     /** Returns the value of a parameter, or its default. */
-public BsonDocument value(String name) { return set.getOrDefault(name, known(name)); }
+    public BsonDocument value(String name) {
+        return set.getOrDefault(name, known(name));
+    }
 
-public Optional<Duration> deletedDataRetention() { return seconds(value(DELETED_DATA_RETENTION), SECONDS).stream().mapToObj(Duration::ofSeconds).findFirst(); }
+    public Optional<Duration> deletedDataRetention() {
+        return seconds(value(DELETED_DATA_RETENTION), SECONDS).stream()
+                .mapToObj(Duration::ofSeconds)
+                .findFirst();
+    }
 
-/** Returns a value of {@link #DIRECT_SHARD_ACCESS}. */
+    /** Returns a value of {@link #DIRECT_SHARD_ACCESS}. */
     public static BsonDocument directShardAccess(boolean reject) {
         return new BsonDocument(REJECT, BsonBoolean.valueOf(reject));
     }

@@ -1,14 +1,14 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.command.tenant.TenantFields;
-import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.USER_WRITES_BLOCKED;
 
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.sampling.AnalyzerSettings;
+import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
+import io.ostraka.core.operation.Tenant;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonArray;
@@ -17,7 +17,9 @@ import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** Query settings, cluster parameters, query sampling and tenant fields, stored in one document of {@code config.settings}. */
-public record ClusterRules(QuerySettings queries, ClusterParameters parameters, AnalyzerSettings analyzers, TenantFields tenants) implements QueryRules {
+public record ClusterRules(
+        QuerySettings queries, ClusterParameters parameters, AnalyzerSettings analyzers, TenantFields tenants)
+        implements QueryRules {
     public static final String ID = "ClusterRules";
 
     public static final ClusterRules NONE =
@@ -25,7 +27,7 @@ public record ClusterRules(QuerySettings queries, ClusterParameters parameters, 
 
     private static final String PARAMETERS = "parameters";
     private static final String ANALYZERS = "queryAnalyzers";
-private static final String TENANTS = "tenants";
+    private static final String TENANTS = "tenants";
     private static final Set<String> READS = Set.of("find", "aggregate", "count", "distinct", "dbHash");
 
     public ClusterRules with(QuerySettings.Wanted wanted) {
@@ -38,9 +40,12 @@ private static final String TENANTS = "tenants";
     }
 
     public ClusterRules with(AnalyzerSettings.Entry analyzer) {
-        return new ClusterRules(queries, parameters, analyzers.with(analyzer), tenants); }
+        return new ClusterRules(queries, parameters, analyzers.with(analyzer), tenants);
+    }
 
-public ClusterRules with(TenantFields.Change change) { return new ClusterRules(queries, parameters, analyzers, tenants.with(change)); }
+    public ClusterRules with(TenantFields.Change change) {
+        return new ClusterRules(queries, parameters, analyzers, tenants.with(change));
+    }
 
     public ClusterRules blocking(boolean writes) {
         return new ClusterRules(queries, parameters.blocking(writes), analyzers, tenants);
@@ -60,15 +65,18 @@ public ClusterRules with(TenantFields.Change change) { return new ClusterRules(q
         BsonDocument stored = new BsonDocument("_id", new BsonString(ID))
                 .append("shapes", queries.toStored())
                 .append(PARAMETERS, parameters.toStored());
-        if (!tenants.byDatabase().isEmpty()) { stored.append(TENANTS, tenants.toStored()); }
-return analyzers.collections().isEmpty() ? stored : stored.append(ANALYZERS, analyzers.toStored());
+        if (!tenants.byDatabase().isEmpty()) {
+            stored.append(TENANTS, tenants.toStored());
+        }
+        return analyzers.collections().isEmpty() ? stored : stored.append(ANALYZERS, analyzers.toStored());
     }
 
     public static ClusterRules of(BsonDocument stored) {
         return new ClusterRules(
                 QuerySettings.of(stored.getArray("shapes")),
                 ClusterParameters.of(stored.getDocument(PARAMETERS)),
-                AnalyzerSettings.of(stored.getArray(ANALYZERS, new BsonArray())), TenantFields.of(stored.getArray(TENANTS, new BsonArray())));
+                AnalyzerSettings.of(stored.getArray(ANALYZERS, new BsonArray())),
+                TenantFields.of(stored.getArray(TENANTS, new BsonArray())));
     }
 
     @Override

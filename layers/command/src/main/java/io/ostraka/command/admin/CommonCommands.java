@@ -1,6 +1,5 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.GetMoreCommand;
 import io.ostraka.command.cursor.KillCursorsCommand;
@@ -10,6 +9,7 @@ import io.ostraka.command.dispatch.OpCounters;
 import io.ostraka.command.dispatch.SlowOperations;
 import io.ostraka.command.session.SessionTerminator;
 import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.core.bson.Counts;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -81,7 +81,7 @@ public final class CommonCommands {
                 sections(parts),
                 () -> parts.counters().get().usage().latencyHistograms()));
         all.add(DiagnosticData.command(parts.table(), parts.clock()));
-all.add(TenantUsage.command(() -> parts.counters().get().tenants(), parts.clock()));
+        all.add(TenantUsage.command(() -> parts.counters().get().tenants(), parts.clock()));
         List<Parameters.Parameter> parameters = new ArrayList<>(new LogVerbosity(parts.hooks()).parameters());
         parameters.add(Parameters.Parameter.number(
                 "cursorTimeoutMillis",

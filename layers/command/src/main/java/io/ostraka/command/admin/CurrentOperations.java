@@ -133,7 +133,8 @@ public final class CurrentOperations {
         OperationDescription.unreportedShapeHash(operation)
                 .ifPresent(hash -> row.put(OperationDescription.FILTER_SHAPE_HASH, hash));
         examined.tenant().ifPresent(tenant -> row.put("tenant", tenant.value()));
-examined.cursor().ifPresent(cursor -> row.openDocument("cursor")
+        examined.cursor()
+                .ifPresent(cursor -> row.openDocument("cursor")
                         .put("cursorId", cursor.id())
                         .put("noCursorTimeout", cursor.noTimeout())
                         .put(

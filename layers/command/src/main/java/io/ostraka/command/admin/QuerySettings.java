@@ -1,7 +1,5 @@
 package io.ostraka.command.admin;
 
-import io.ostraka.core.bson.ValueOrder;
-import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.QUERY_REJECTED_BY_SETTINGS;
 
@@ -10,10 +8,12 @@ import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.operation.RequestShape;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.Namespace;
 import java.util.ArrayList;
@@ -52,9 +52,9 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
     public static final String REJECT_FROM = "rejectFrom";
 
     /** The field that limits an entry of {@link #REJECT_FROM} to one tenant. */
-public static final String TENANT = "tenant";
+    public static final String TENANT = "tenant";
 
-private static final String VISIBLE_FIELDS = "visibleFields";
+    private static final String VISIBLE_FIELDS = "visibleFields";
 
     /** Removes an entry from {@link #REJECT_FROM}. */
     public static final String ACCEPT_FROM = "acceptFrom";
@@ -122,9 +122,13 @@ private static final String VISIBLE_FIELDS = "visibleFields";
         }
 
         private static boolean isClientField(Map.Entry<String, BsonValue> field) {
- return field.getKey().equals(TENANT) ? Tenant.of("", RawCursor.of(field.getValue())).isPresent() : Set.of("appName", "user").contains(field.getKey()) && field.getValue().isString(); }
+            return field.getKey().equals(TENANT)
+                    ? Tenant.of("", RawCursor.of(field.getValue())).isPresent()
+                    : Set.of("appName", "user").contains(field.getKey())
+                            && field.getValue().isString();
+        }
 
-private static boolean isHint(BsonValue hint) {
+        private static boolean isHint(BsonValue hint) {
             return hint instanceof BsonDocument document
                     && document.get("ns") instanceof BsonDocument ns
                     && ns.get("db") instanceof BsonString
@@ -184,7 +188,8 @@ private static boolean isHint(BsonValue hint) {
         BsonString none = new BsonString("");
         BsonDocument client = client(
                 value.asDocument().getString("appName", none).getValue(),
-                value.asDocument().getString("user", none).getValue(), Optional.ofNullable(value.asDocument().get(TENANT)));
+                value.asDocument().getString("user", none).getValue(),
+                Optional.ofNullable(value.asDocument().get(TENANT)));
         BsonArray rejected = settings.getArray(REJECT_FROM, new BsonArray());
         rejected.removeIf(entry -> ValueOrder.equal(entry, client));
         if (name.equals(REJECT_FROM)) {
@@ -199,17 +204,21 @@ private static boolean isHint(BsonValue hint) {
 
     /** Identifies a client for {@link #REJECT_FROM}. A name is empty if the client has none. */
     public static BsonDocument client(String appName, String user, Optional<BsonValue> tenant) {
- BsonDocument client = new BsonDocument("appName", new BsonString(appName)).append("user", new BsonString(user));
- tenant.ifPresent(value -> client.append(TENANT, value));
- return client; }
+        BsonDocument client = new BsonDocument("appName", new BsonString(appName)).append("user", new BsonString(user));
+        tenant.ifPresent(value -> client.append(TENANT, value));
+        return client;
+    }
 
-private static boolean rejects(BsonDocument settings, Client client, Optional<Tenant> tenant) {
- String application = client.appName().orElse("");
- BsonDocument anyTenant = client(application, client.userName(), Optional.empty());
- BsonDocument ownTenant = client(application, client.userName(), tenant.map(Tenant::value));
- return BsonBoolean.TRUE.equals(settings.get("reject")) || settings.getArray(REJECT_FROM, new BsonArray()).stream().anyMatch(entry -> entry.equals(anyTenant) || ValueOrder.equal(entry, ownTenant)); }
+    private static boolean rejects(BsonDocument settings, Client client, Optional<Tenant> tenant) {
+        String application = client.appName().orElse("");
+        BsonDocument anyTenant = client(application, client.userName(), Optional.empty());
+        BsonDocument ownTenant = client(application, client.userName(), tenant.map(Tenant::value));
+        return BsonBoolean.TRUE.equals(settings.get("reject"))
+                || settings.getArray(REJECT_FROM, new BsonArray()).stream()
+                        .anyMatch(entry -> entry.equals(anyTenant) || ValueOrder.equal(entry, ownTenant));
+    }
 
-/** Stored as an array, because top-level field names cannot start with a dollar sign. */
+    /** Stored as an array, because top-level field names cannot start with a dollar sign. */
     BsonArray toStored() {
         return new BsonArray(stored);
     }
@@ -289,7 +298,7 @@ private static boolean rejects(BsonDocument settings, Client client, Optional<Te
         }
         return settings(database, request).map(settings -> {
             if (rejects(settings, client, tenant)) {
-throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
+                throw QUERY_REJECTED_BY_SETTINGS.because("Query rejected by admin query settings");
             }
             return carrying(request, settings);
         });

@@ -1,6 +1,5 @@
 package io.ostraka.command.cursor;
 
-import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.CURSOR_IN_USE;
 import static io.ostraka.core.error.ErrorCode.CURSOR_KILLED;
 import static io.ostraka.core.error.ErrorCode.CURSOR_NOT_FOUND;
@@ -20,6 +19,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.RequestShape;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.wire.server.ServerResources;
@@ -153,7 +153,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         entry.take(id, operation);
         operation.examined().continues(new OperationStats.Cursor(id, entry.opened, entry.noTimeout));
         entry.shape.ifPresent(operation.examined()::setShape);
-entry.tenant.ifPresent(operation.examined()::setTenant);
+        entry.tenant.ifPresent(operation.examined()::setTenant);
         if (entry.inPlaceOfShards) {
             operation.examined().markInPlaceOfShards();
         }
@@ -294,7 +294,7 @@ entry.tenant.ifPresent(operation.examined()::setTenant);
         private final OptionalLong transaction;
         private final RawDocument opened;
         private final Optional<RequestShape> shape;
-private final Optional<Tenant> tenant;
+        private final Optional<Tenant> tenant;
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
@@ -321,7 +321,7 @@ private final Optional<Tenant> tenant;
             this.transaction = opener.isInTransaction() ? opener.options().txnNumber() : OptionalLong.empty();
             this.opened = opener.request();
             shape = opener.examined().shape();
-tenant = opener.examined().tenant();
+            tenant = opener.examined().tenant();
             this.noTimeout = noTimeout;
             timeLimited = limitsAllBatches(opener);
             nanosLeft = opener.deadline().nanosLeft();

@@ -1,17 +1,17 @@
 package io.ostraka.command.diagnosis;
 
-import io.ostraka.core.error.MessageJson;
-import io.ostraka.core.operation.Tenant;
 import io.ostraka.command.admin.Health;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.spec.CrudSpecs;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.Advisory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.operation.Waits;
 import io.ostraka.core.operation.Workload;
 import java.util.ArrayDeque;
@@ -64,7 +64,10 @@ public final class Overload implements Health.Diagnosis {
             String command,
             String shape,
             Optional<String> hash,
-            Optional<String> filterHash, String plan, Optional<BsonValue> tenant) { static Requests of(Operation operation, Optional<Tenant> tenant) {
+            Optional<String> filterHash,
+            String plan,
+            Optional<BsonValue> tenant) {
+        static Requests of(Operation operation, Optional<Tenant> tenant) {
             RawDocument request = operation
                     .examined()
                     .cursor()
@@ -81,7 +84,10 @@ public final class Overload implements Health.Diagnosis {
                             .orElse(""),
                     operation.examined().shapeHash(),
                     OperationDescription.unreportedShapeHash(operation),
-                    operation.examined().plan(), tenant.map(Tenant::value)); } }
+                    operation.examined().plan(),
+                    tenant.map(Tenant::value));
+        }
+    }
 
     private final Operations operations;
     private final ProcessPlace place;
@@ -124,7 +130,8 @@ public final class Overload implements Health.Diagnosis {
             return Optional.empty();
         }
         Map<Workload, List<Operation>> byShape = application.stream()
-                .collect(Collectors.groupingBy(operation -> Workload.of(operation).withoutTenant(), LinkedHashMap::new, Collectors.toList()));
+                .collect(Collectors.groupingBy(
+                        operation -> Workload.of(operation).withoutTenant(), LinkedHashMap::new, Collectors.toList()));
         int largest = byShape.values().stream().mapToInt(List::size).max().orElseThrow();
         // A rare shape of the same application is a victim.
         List<Shape> shapes = byShape.entrySet().stream()
@@ -132,20 +139,27 @@ public final class Overload implements Health.Diagnosis {
                 .sorted(Comparator.comparingInt(shape -> -shape.getValue().size()))
                 .limit(MAX_SHAPES)
                 .map(shape -> shape(shape.getKey(), shape.getValue(), application.size(), queue.size()))
-.toList();
+                .toList();
         return Optional.of(new Sample(shapes.getFirst().workload().application(), shapes));
     }
 
     /** Blames a tenant that has more than three quarters of a shape's requests. */
-private static Shape shape(Workload workload, List<Operation> all, int ofApplication, int queue) {
- List<Operation> ofTenant = largestGroup(all, operation -> operation.examined().tenant());
- Optional<Tenant> tenant = ofTenant.getFirst().examined().tenant().filter(_ -> 4 * ofTenant.size() > 3 * all.size());
- List<Operation> blamed = tenant.isPresent() ? ofTenant : all;
- return new Shape(workload, Requests.of(Collections.min(blamed, Comparator.comparingLong(Operation::startedNanos)), tenant), blamed.size(), ofApplication, queue,
-   blamed.stream().map(Workload::of).distinct().anyMatch(Workload::isAbandoningRequests));
-}
+    private static Shape shape(Workload workload, List<Operation> all, int ofApplication, int queue) {
+        List<Operation> ofTenant =
+                largestGroup(all, operation -> operation.examined().tenant());
+        Optional<Tenant> tenant =
+                ofTenant.getFirst().examined().tenant().filter(_ -> 4 * ofTenant.size() > 3 * all.size());
+        List<Operation> blamed = tenant.isPresent() ? ofTenant : all;
+        return new Shape(
+                workload,
+                Requests.of(Collections.min(blamed, Comparator.comparingLong(Operation::startedNanos)), tenant),
+                blamed.size(),
+                ofApplication,
+                queue,
+                blamed.stream().map(Workload::of).distinct().anyMatch(Workload::isAbandoningRequests));
+    }
 
-private static <T> List<T> largestGroup(List<T> all, Function<T, Object> key) {
+    private static <T> List<T> largestGroup(List<T> all, Function<T, Object> key) {
         return Collections.max(
                 all.stream()
                         .collect(Collectors.groupingBy(key, LinkedHashMap::new, Collectors.toList()))
@@ -181,8 +195,11 @@ private static <T> List<T> largestGroup(List<T> all, Function<T, Object> key) {
 
     private Health.Cause describe(Shape sample, boolean abandons) {
         Requests requests = sample.requests();
-        String application = requests.tenant().map(tenant -> "tenant " + MessageJson.ofValue(tenant) + " in ").orElse("") + ShellText.application(requests.client());
-boolean ofTenant = requests.tenant().isPresent();
+        String application = requests.tenant()
+                        .map(tenant -> "tenant " + MessageJson.ofValue(tenant) + " in ")
+                        .orElse("")
+                + ShellText.application(requests.client());
+        boolean ofTenant = requests.tenant().isPresent();
         String title = (abandons ? "A retry storm of " : "Queries of ") + application
                 + (abandons ? " overloads" : " overload") + " the cores";
         String facts = sample.waiting() + " of its " + requests.command() + " requests on "
@@ -201,27 +218,30 @@ boolean ofTenant = requests.tenant().isPresent();
         if (hash.isEmpty()) {
             return new Health.Cause(
                     title,
-                    facts
-                            + " The command interrupts only this " + (ofTenant ? "tenant's" : "application's and user's") + " running requests of this shape. What they have written stays. The application must also stop sending them.",
+                    facts + " The command interrupts only this " + (ofTenant ? "tenant's" : "application's and user's")
+                            + " running requests of this shape. What they have written stays. The application must also stop sending them.",
                     kill(requests),
                     "");
         }
         return new Health.Cause(
                 title,
-                facts
-                        + " The command rejects this shape with QueryRejectedBySettings for " + (ofTenant ? "this tenant in " : "") + "every client with this application name and user, and interrupts their running queries of it. What an interrupted $merge has written stays. Other " + (ofTenant ? "tenants, " : "") + "clients and shapes are not affected.",
-                place.onDeployment(setting(hash.get(), QuerySettings.REJECT_FROM, requests)) + "\n"
-                        + kill(requests),
+                facts + " The command rejects this shape with QueryRejectedBySettings for "
+                        + (ofTenant ? "this tenant in " : "")
+                        + "every client with this application name and user, and interrupts their running queries of it. What an interrupted $merge has written stays. Other "
+                        + (ofTenant ? "tenants, " : "") + "clients and shapes are not affected.",
+                place.onDeployment(setting(hash.get(), QuerySettings.REJECT_FROM, requests)) + "\n" + kill(requests),
                 place.onDeployment(setting(hash.get(), QuerySettings.ACCEPT_FROM, requests)));
     }
 
     private static String setting(String hash, String name, Requests requests) {
-Client client = requests.client();
+        Client client = requests.client();
         return ShellText.adminCommand(new BsonDocument("setQuerySettings", new BsonString(hash))
                 .append(
                         "settings",
                         new BsonDocument(
-                                name, QuerySettings.client(client.appName().orElse(""), client.userName(), requests.tenant()))));
+                                name,
+                                QuerySettings.client(
+                                        client.appName().orElse(""), client.userName(), requests.tenant()))));
     }
 
     private String kill(Requests requests) {
@@ -239,7 +259,7 @@ Client client = requests.client();
                 "appName", client.appName().<BsonValue>map(BsonString::new).orElse(BsonNull.VALUE));
         client.user().effective().ifPresent(user -> filter.append("effectiveUsers", user.toBson()));
         requests.tenant().ifPresent(tenant -> filter.append("tenant", tenant));
-boolean throughRouter = place.reachedByRouters().isPresent();
+        boolean throughRouter = place.reachedByRouters().isPresent();
         String command = ShellText.currentOp(throughRouter ? "" : ", localOps: true", filter)
                 + ".forEach(op => db.killOp(op.opid))";
         return throughRouter ? place.onDeployment(command) : place.onThisProcess(command);

@@ -1,13 +1,12 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.command.tenant.TenantFields;
-import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.CLUSTER_TIME_FAILS_RATE_LIMITER;
 import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
+import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -27,6 +26,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.operation.RequestShape;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Cancellation;
@@ -362,8 +362,10 @@ public final class Dispatcher {
         // Stateless commands such as hello must work without reading stored settings.
         boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
         boolean shaped = command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE);
-Optional<Tenant> tenant = shaped ? tenant(command, authorized, client) : Optional.empty();
-Optional<RawDocument> changed = ruled ? rules.apply(own.database(), completed.orElse(sent), client, tenant).or(() -> completed)
+        Optional<Tenant> tenant = shaped ? tenant(command, authorized, client) : Optional.empty();
+        Optional<RawDocument> changed = ruled
+                ? rules.apply(own.database(), completed.orElse(sent), client, tenant)
+                        .or(() -> completed)
                 : completed;
         RawDocument body = changed.orElse(sent);
         GenericFields generic = changed.map(GenericFields::parse).orElse(own);
@@ -404,8 +406,9 @@ Optional<RawDocument> changed = ruled ? rules.apply(own.database(), completed.or
             }
         });
         Fields fields = authorized.withBody(body);
-        if (shaped) { operation.examined().setShape(shape(command, fields, client));
-tenant.ifPresent(operation.examined()::setTenant);
+        if (shaped) {
+            operation.examined().setShape(shape(command, fields, client));
+            tenant.ifPresent(operation.examined()::setTenant);
         }
         if (fields.bool("help", false) && body.find("help") != null) {
             return help(command);
@@ -430,18 +433,18 @@ tenant.ifPresent(operation.examined()::setTenant);
     }
 
     /** A router splits and rewrites requests, so a shard takes the tenant that it sends. */
-private Optional<Tenant> tenant(Command<?> command, Fields fields, Client client) {
- if (!client.ofCluster()) {
-   TenantFields tenants = rules.tenants();
-   return Advisory.STATISTICS.get(() -> tenants.tenantOf(command.name(), fields), Optional.empty());
- }
- RawCursor envelope = fields.body().find("$ostraka");
- RawCursor sent = envelope == null ? null : envelope.document().find(ClusterProtocol.TENANT);
- RawCursor value = sent == null ? null : sent.document().cursor();
- return value != null && value.next() ? Tenant.of(value.name(), value) : Optional.empty();
-}
+    private Optional<Tenant> tenant(Command<?> command, Fields fields, Client client) {
+        if (!client.ofCluster()) {
+            TenantFields tenants = rules.tenants();
+            return Advisory.STATISTICS.get(() -> tenants.tenantOf(command.name(), fields), Optional.empty());
+        }
+        RawCursor envelope = fields.body().find("$ostraka");
+        RawCursor sent = envelope == null ? null : envelope.document().find(ClusterProtocol.TENANT);
+        RawCursor value = sent == null ? null : sent.document().cursor();
+        return value != null && value.next() ? Tenant.of(value.name(), value) : Optional.empty();
+    }
 
-/** A batch has the shape of its first statement. A router rewrites queries, so a shard takes the hash that it sends. */
+    /** A batch has the shape of its first statement. A router rewrites queries, so a shard takes the hash that it sends. */
     private static RequestShape shape(Command<?> command, Fields fields, Client client) {
         RawDocument body = fields.body();
         String database = fields.database();
@@ -622,7 +625,15 @@ private Optional<Tenant> tenant(Command<?> command, Fields fields, Client client
         Advisory.STATISTICS.run(() -> {
             counters.work().examined(operation);
             operation.examined().finished(took);
-operation.examined().tenant().ifPresent(tenant -> counters.tenants().add(tenant, !operation.client().ofCluster(), took - operation.waits().blockedNanos(), operation.startedNanos() + took));
+            operation
+                    .examined()
+                    .tenant()
+                    .ifPresent(tenant -> counters.tenants()
+                            .add(
+                                    tenant,
+                                    !operation.client().ofCluster(),
+                                    took - operation.waits().blockedNanos(),
+                                    operation.startedNanos() + took));
             if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
                 latencies.accept(took);
             }

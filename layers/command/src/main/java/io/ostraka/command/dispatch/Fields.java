@@ -485,18 +485,19 @@ public final class Fields {
         return first != null && first.next() && first.isDocument() ? first.document() : RawDocument.EMPTY;
     }
 
-
-/** Returns the documents of an array or sequence, without checking the field or marking it as read. */
-public List<RawDocument> peekDocuments(String name) {
-    List<RawDocument> sequence = sequences.get(name);
-    if (sequence != null) { return sequence; }
-    List<RawDocument> documents = new ArrayList<>();
-    RawCursor array = body.find(name);
-    if (array != null && array.isArray()) {
-        for (RawCursor element = array.document().cursor(); element.next(); ) {
-            documents.add(element.isDocument() ? element.document() : RawDocument.EMPTY);
+    /** Returns the documents of an array or sequence, without checking the field or marking it as read. */
+    public List<RawDocument> peekDocuments(String name) {
+        List<RawDocument> sequence = sequences.get(name);
+        if (sequence != null) {
+            return sequence;
         }
+        List<RawDocument> documents = new ArrayList<>();
+        RawCursor array = body.find(name);
+        if (array != null && array.isArray()) {
+            for (RawCursor element = array.document().cursor(); element.next(); ) {
+                documents.add(element.isDocument() ? element.document() : RawDocument.EMPTY);
+            }
+        }
+        return documents;
     }
-    return documents;
-}
 }

@@ -24,7 +24,7 @@ public final class OpCounters {
     private final Map<String, Outcomes> commands = new ConcurrentHashMap<>();
     private final Usage usage = new Usage();
     private final WorkCounters work = new WorkCounters();
-private final TenantUsage tenants = new TenantUsage();
+    private final TenantUsage tenants = new TenantUsage();
 
     private record Outcomes(LongAdder total, LongAdder failed) {}
 
@@ -33,9 +33,11 @@ private final TenantUsage tenants = new TenantUsage();
         return usage;
     }
 
-    public TenantUsage tenants() { return tenants; }
+    public TenantUsage tenants() {
+        return tenants;
+    }
 
-public WorkCounters work() {
+    public WorkCounters work() {
         return work;
     }
 

@@ -1,10 +1,10 @@
 package io.ostraka.command.dispatch;
 
 import io.ostraka.command.tenant.TenantFields;
-import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Tenant;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonTimestamp;
@@ -19,7 +19,8 @@ public interface QueryRules {
 
     QueryRules NONE = new QueryRules() {
         @Override
-        public Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
+        public Optional<RawDocument> apply(
+                String database, RawDocument request, Client client, Optional<Tenant> tenant) {
             return Optional.empty();
         }
 
@@ -30,9 +31,11 @@ public interface QueryRules {
     /** Returns the request with its settings added, or empty if it has none. May throw QueryRejectedBySettings. */
     Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant);
 
-    default TenantFields tenants() { return TenantFields.NONE; }
+    default TenantFields tenants() {
+        return TenantFields.NONE;
+    }
 
-/** Throws UserWritesBlocked if user writes are blocked. */
+    /** Throws UserWritesBlocked if user writes are blocked. */
     void checkWrite(String database);
 
     /**

@@ -1,12 +1,12 @@
 package io.ostraka.command.spec;
 
-import io.ostraka.command.dispatch.CommandRequirements;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.CONTROL;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.STATELESS;
 import static io.ostraka.command.dispatch.CommandRequirements.Kind.WRITE;
 import static io.ostraka.command.dispatch.CommandRequirements.admin;
 import static io.ostraka.command.dispatch.CommandRequirements.read;
 
+import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import org.jspecify.annotations.NullMarked;
@@ -43,8 +43,9 @@ public final class AdminSpecs {
             CommandSpec.of("setFeatureCompatibilityVersion", admin("setFeatureCompatibilityVersion", CONTROL));
     public static final CommandSpec<Fields> SET_PARAMETER =
             CommandSpec.of("setParameter", admin("setParameter", CONTROL));
-    public static final CommandSpec<Fields> CONFIGURE_TENANTS = CommandSpec.of("configureTenants", admin("enableSharding", WRITE).on(CommandRequirements.Scope.NAMED_DATABASE));
-public static final CommandSpec<Fields> SET_QUERY_SETTINGS =
+    public static final CommandSpec<Fields> CONFIGURE_TENANTS = CommandSpec.of(
+            "configureTenants", admin("enableSharding", WRITE).on(CommandRequirements.Scope.NAMED_DATABASE));
+    public static final CommandSpec<Fields> SET_QUERY_SETTINGS =
             CommandSpec.of("setQuerySettings", admin("querySettings", WRITE));
     public static final CommandSpec<Fields> SET_USER_WRITE_BLOCK_MODE =
             CommandSpec.of("setUserWriteBlockMode", admin("setUserWriteBlockMode", WRITE));

@@ -76,11 +76,14 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =
             CommandSpec.of("shardKeyReport", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
 
-    public static final CommandSpec<Fields> ERASURE_STATUS = CommandSpec.of("erasureStatus", admin("serverStatus", CONTROL));
-public static final CommandSpec<Fields> ZONE_VIOLATIONS = CommandSpec.of("zoneViolations", admin("inprog", CONTROL));
+    public static final CommandSpec<Fields> ERASURE_STATUS =
+            CommandSpec.of("erasureStatus", admin("serverStatus", CONTROL));
+    public static final CommandSpec<Fields> ZONE_VIOLATIONS =
+            CommandSpec.of("zoneViolations", admin("inprog", CONTROL));
 
-/** Lists only the databases that the user may read. */
-public static final CommandSpec<Fields> TENANT_STATS = CommandSpec.of("tenantStats", admin("none", CONTROL).on(Scope.AUTHENTICATED));
+    /** Lists only the databases that the user may read. */
+    public static final CommandSpec<Fields> TENANT_STATS =
+            CommandSpec.of("tenantStats", admin("none", CONTROL).on(Scope.AUTHENTICATED));
 
-private DiagnosticSpecs() {}
+    private DiagnosticSpecs() {}
 }

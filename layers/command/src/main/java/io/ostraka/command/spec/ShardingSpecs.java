@@ -32,9 +32,9 @@ public final class ShardingSpecs {
             admin("unshardCollection", WRITE).on(Scope.NAMED_COLLECTION),
             "abortunshardcollection");
     /** The part of {@code zoneViolations} that the config servers answer. */
-public static final String ZONE_VIOLATIONS_ON_CONFIG = "_configsvrZoneViolations";
+    public static final String ZONE_VIOLATIONS_ON_CONFIG = "_configsvrZoneViolations";
 
-/** The option of {@code addShard} that copies the shard's users and roles. */
+    /** The option of {@code addShard} that copies the shard's users and roles. */
     public static final String ADOPT_USERS = "adoptUsers";
 
     /** The name under which a router forwards that option. The client command alone is not authorized for it. */
@@ -114,9 +114,11 @@ public static final String ZONE_VIOLATIONS_ON_CONFIG = "_configsvrZoneViolations
             CommandSpec.of("movePrimary", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE), "moveprimary");
     public static final CommandSpec<Fields> MOVE_RANGE =
             CommandSpec.of("moveRange", admin("moveChunk", WRITE).on(Scope.NAMED_COLLECTION), "moverange");
-    public static final CommandSpec<Fields> MOVE_TENANT = CommandSpec.of("moveTenant", admin("enableSharding", WRITE));
-public static final CommandSpec<Fields> RELEASE_TENANT = CommandSpec.of("releaseTenant", admin("enableSharding", WRITE));
-public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
+    public static final CommandSpec<Fields> MOVE_TENANT =
+            CommandSpec.of("moveTenant", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE));
+    public static final CommandSpec<Fields> RELEASE_TENANT =
+            CommandSpec.of("releaseTenant", admin("moveChunk", WRITE).on(Scope.NAMED_DATABASE));
+    public static final CommandSpec<Fields> NETSTAT = CommandSpec.of("netstat", admin("netstat", STATELESS));
     public static final CommandSpec<Fields> REFINE_COLLECTION_SHARD_KEY = CommandSpec.of(
                     "refineCollectionShardKey",
                     admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),

@@ -1,26 +1,26 @@
 package io.ostraka.command.tenant;
 
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Tenant;
+import io.ostraka.core.placement.Namespace;
+import java.util.HashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.TreeMap;
+import java.util.function.Function;
+import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import java.util.stream.Collectors;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
-import java.util.function.Function;
-import java.util.HashMap;
-import java.util.List;
-import java.util.Map;
-import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import java.util.regex.Pattern;
-import io.ostraka.command.dispatch.QueryRules;
-import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.operation.Tenant;
-import java.util.TreeMap;
 
 /** The tenant field of each database that has one. */
 @NullMarked
@@ -35,7 +35,7 @@ public record TenantFields(Map<String, String> byDatabase) {
     public record Change(String database, Optional<String> field) {
         public static Change parse(Fields fields) {
             String database = fields.ownString();
-Namespace.checkDatabase(database);
+            Namespace.checkDatabase(database);
             if (QueryRules.INTERNAL_DATABASES.contains(database)) {
                 throw ErrorCode.INVALID_NAMESPACE.because("The internal database '%s' cannot have tenants", database);
             }
@@ -44,7 +44,9 @@ Namespace.checkDatabase(database);
                 throw ErrorCode.INVALID_OPTIONS.because(
                         "configureTenants needs either field: \"NAME\", or enabled: false to stop tracking tenants");
             }
-            if (field.filter(name -> name.length() > MAX_FIELD_LENGTH || !PATH.matcher(name).matches()).isPresent()) {
+            if (field.filter(name -> name.length() > MAX_FIELD_LENGTH
+                            || !PATH.matcher(name).matches())
+                    .isPresent()) {
                 throw ErrorCode.BAD_VALUE.because(
                         "The tenant field must be a field name or a dotted path of at most %d characters, without a leading $",
                         MAX_FIELD_LENGTH);
@@ -81,7 +83,8 @@ Namespace.checkDatabase(database);
         return new TenantFields(stored.stream()
                 .map(BsonValue::asDocument)
                 .collect(Collectors.toUnmodifiableMap(
-                        row -> row.getString("db").getValue(), row -> row.getString("field").getValue())));
+                        row -> row.getString("db").getValue(),
+                        row -> row.getString("field").getValue())));
     }
 
     /** Returns the tenant that every filter or document of a query or write names. The request may be invalid. */
@@ -107,9 +110,12 @@ Namespace.checkDatabase(database);
 
     private Optional<Tenant> inBulk(RawDocument write, List<RawDocument> namespaces) {
         RawCursor target = write.cursor();
-        int index = target.next() && target.isNumber() ? target.value().asNumber().intValue() : -1;
+        int index =
+                target.next() && target.isNumber() ? target.value().asNumber().intValue() : -1;
         return index >= 0 && index < namespaces.size() && namespaces.get(index).get("ns") instanceof BsonString name
-                ? in(name.getValue().split("\\.", 2)[0], child(write, target.nameEquals("insert") ? "document" : "filter"))
+                ? in(
+                        name.getValue().split("\\.", 2)[0],
+                        child(write, target.nameEquals("insert") ? "document" : "filter"))
                 : Optional.empty();
     }
 
@@ -149,7 +155,9 @@ Namespace.checkDatabase(database);
     private static @Nullable RawCursor find(RawDocument document, String path) {
         RawCursor direct = document.find(path);
         int dot = path.indexOf('.');
-        return direct != null || dot < 0 ? direct : find(child(document, path.substring(0, dot)), path.substring(dot + 1));
+        return direct != null || dot < 0
+                ? direct
+                : find(child(document, path.substring(0, dot)), path.substring(dot + 1));
     }
 
     private static @Nullable RawCursor onlyValue(RawDocument operators) {

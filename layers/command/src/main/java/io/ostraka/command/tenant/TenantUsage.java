@@ -1,27 +1,27 @@
 package io.ostraka.command.tenant;
 
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.core.operation.Tenant;
+import io.ostraka.core.time.Clock;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.Map;
+import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.TimeUnit;
+import java.util.function.Supplier;
+import java.util.function.ToLongFunction;
+import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonValue;
-import io.ostraka.core.time.Clock;
-import java.util.stream.Collectors;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.CommandSpec;
-import java.util.Comparator;
-import java.util.concurrent.ConcurrentHashMap;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import java.util.Set;
-import java.util.stream.Stream;
-import java.util.function.Supplier;
-import io.ostraka.core.operation.Tenant;
-import java.util.concurrent.TimeUnit;
-import java.util.function.ToLongFunction;
 
 /**
  * Counts the operations and the time of each tenant in one process, for the current and the previous period. A period that sees
@@ -61,7 +61,8 @@ public final class TenantUsage {
         public Set<Tenant> largest(int count) {
             return Stream.<ToLongFunction<Amount>>of(Amount::nanos, Amount::operations)
                     .flatMap(measure -> amounts.entrySet().stream()
-                            .sorted(Map.Entry.comparingByValue(Comparator.comparingLong(measure).reversed()))
+                            .sorted(Map.Entry.comparingByValue(
+                                    Comparator.comparingLong(measure).reversed()))
                             .limit(count))
                     .map(Map.Entry::getKey)
                     .collect(Collectors.toCollection(HashSet::new));
@@ -81,7 +82,9 @@ public final class TenantUsage {
                             .map(BsonValue::asDocument)
                             .collect(Collectors.toMap(
                                     Tenant::parse,
-                                    row -> new Amount(row.getInt64("operations").getValue(), row.getInt64("nanos").getValue()))),
+                                    row -> new Amount(
+                                            row.getInt64("operations").getValue(),
+                                            row.getInt64("nanos").getValue()))),
                     reply.getBoolean("estimated").getValue());
         }
     }
@@ -141,6 +144,7 @@ public final class TenantUsage {
                         fields -> fields.own().asArray().stream()
                                 .map(name -> name.asString().getValue())
                                 .collect(Collectors.toSet()))
-                .handle((databases, _) -> usage.get().report(databases, clock.nanos()).toBson());
+                .handle((databases, _) ->
+                        usage.get().report(databases, clock.nanos()).toBson());
     }
 }

@@ -1,24 +1,22 @@
 package io.ostraka.command.tenant;
 
-import org.bson.BsonDocument;
-import org.bson.BsonInt32;
-import org.junit.jupiter.params.provider.CsvSource;
+import static org.assertj.core.api.Assertions.assertThat;
+
 import io.ostraka.command.dispatch.Fields;
-import java.util.Map;
-import java.util.Optional;
-import org.junit.jupiter.params.ParameterizedTest;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Tenant;
-import static org.assertj.core.api.Assertions.assertThat;
+import java.util.Map;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TenantFieldsTest {
     private static final TenantFields FIELDS = new TenantFields(Map.of("d", "t", "nested", "org.id"));
 
     @ParameterizedTest
-    @CsvSource(
-            delimiter = '|',
-            quoteCharacter = '`',
-            textBlock = """
+    @CsvSource(delimiter = '|', quoteCharacter = '`', textBlock = """
                     d      | {find: 'c', filter: {t: 1}}                                          | 1
                     d      | {find: 'c', filter: {t: {$eq: 1.0}}}                                 | 1
                     d      | {count: 'c', query: {$and: [{a: 2}, {t: {$in: [1]}}]}}               | 1
@@ -42,6 +40,7 @@ class TenantFieldsTest {
     void aRequestBelongsToTheOneTenantThatItNames(String database, String json, Integer tenant) {
         RawDocument request = RawDocument.of(BsonDocument.parse(json));
         assertThat(FIELDS.tenantOf(request.firstName(), new Fields(request.firstName(), database, request, Map.of())))
-                .isEqualTo(Optional.ofNullable(tenant).map(id -> Tenant.require(database.equals("admin") ? "d" : database, new BsonInt32(id))));
+                .isEqualTo(Optional.ofNullable(tenant)
+                        .map(id -> Tenant.require(database.equals("admin") ? "d" : database, new BsonInt32(id))));
     }
 }

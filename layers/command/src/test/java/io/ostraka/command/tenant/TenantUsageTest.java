@@ -1,11 +1,12 @@
 package io.ostraka.command.tenant;
 
-import org.bson.BsonInt32;
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.operation.Tenant;
 import java.util.Map;
 import java.util.Set;
-import io.ostraka.core.operation.Tenant;
+import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
-import static org.assertj.core.api.Assertions.assertThat;
 
 class TenantUsageTest {
     private final TenantUsage usage = new TenantUsage();
@@ -35,9 +36,12 @@ class TenantUsageTest {
     void aReportCoversTwoPeriods() {
         usage.add(tenant(1), true, 5, 0);
         usage.add(tenant(1), false, 7, TenantUsage.PERIOD_NANOS);
-        TenantUsage.Report both = TenantUsage.Report.parse(usage.report(Set.of("d"), TenantUsage.PERIOD_NANOS).toBson());
+        TenantUsage.Report both = TenantUsage.Report.parse(
+                usage.report(Set.of("d"), TenantUsage.PERIOD_NANOS).toBson());
         assertThat(both).isEqualTo(new TenantUsage.Report(Map.of(tenant(1), new TenantUsage.Amount(1, 12)), false));
-        assertThat(usage.report(Set.of("other"), TenantUsage.PERIOD_NANOS).amounts()).isEmpty();
-        assertThat(usage.report(Set.of("d"), 3 * TenantUsage.PERIOD_NANOS).amounts()).isEmpty();
+        assertThat(usage.report(Set.of("other"), TenantUsage.PERIOD_NANOS).amounts())
+                .isEmpty();
+        assertThat(usage.report(Set.of("d"), 3 * TenantUsage.PERIOD_NANOS).amounts())
+                .isEmpty();
     }
 }

@@ -20,8 +20,8 @@ public enum DataFormat {
     /** A chunk records that it was split off for its size. */
     FILLED_CHUNKS(11),
 
-/** The cluster's rules name tenant fields, zone ranges name tenants, a shard can be dedicated to one, and deleted data can expire. */
-TENANTS(11);
+    /** The cluster's rules name tenant fields, zone ranges name tenants, a shard can be dedicated to one, and deleted data can expire. */
+    TENANTS(11);
 
     /** The oldest version that this release reads. Data that names no version has this one. */
     public static final int FIRST = 1;
@@ -47,10 +47,15 @@ TENANTS(11);
     }
 
     /** Throws IllegalOperation if a request needs this feature, and the version lacks it. */
-public void require(String request, int version) {
- if (!isAllowedIn(version)) { throw ErrorCode.ILLEGAL_OPERATION.because("%s needs data format %d. Upgrade every process, and run setFeatureCompatibilityVersion first.", request, since); } }
+    public void require(String request, int version) {
+        if (!isAllowedIn(version)) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "%s needs data format %d. Upgrade every process, and run setFeatureCompatibilityVersion first.",
+                    request, since);
+        }
+    }
 
-/** Throws IncompatibleServerVersion if another process supports or uses only a version below the floor. */
+    /** Throws IncompatibleServerVersion if another process supports or uses only a version below the floor. */
     public static void checkPeer(String peer, int version) {
         if (version < FLOOR) {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(

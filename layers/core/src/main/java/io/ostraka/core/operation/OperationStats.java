@@ -45,7 +45,7 @@ public final class OperationStats {
 
     private volatile Optional<RawDocument> statement = Optional.empty();
     private volatile Optional<RequestShape> shape = Optional.empty();
-private volatile Optional<Tenant> tenant = Optional.empty();
+    private volatile Optional<Tenant> tenant = Optional.empty();
 
     OperationStats(Clock clock) {
         waits = new Waits(clock);
@@ -69,12 +69,16 @@ private volatile Optional<Tenant> tenant = Optional.empty();
         return shape;
     }
 
-    public void setTenant(Tenant named) { tenant = Optional.of(named); }
+    public void setTenant(Tenant named) {
+        tenant = Optional.of(named);
+    }
 
-/** Returns the tenant that the client's request names. A {@code getMore} has that of its cursor. */
-public Optional<Tenant> tenant() { return tenant; }
+    /** Returns the tenant that the client's request names. A {@code getMore} has that of its cursor. */
+    public Optional<Tenant> tenant() {
+        return tenant;
+    }
 
-/** Returns the {@code queryShapeHash} to report. */
+    /** Returns the {@code queryShapeHash} to report. */
     public Optional<String> shapeHash() {
         return Advisory.STATISTICS.get(() -> shape.flatMap(RequestShape::reportedHash), Optional.empty());
     }

@@ -37,10 +37,12 @@ public interface Permit {
         }
 
         @Override
-        public boolean mayRead(String database) { return true; }
+        public boolean mayRead(String database) {
+            return true;
+        }
 
-@Override
-public boolean hidesRows() {
+        @Override
+        public boolean hidesRows() {
             return false;
         }
 
@@ -88,8 +90,8 @@ public boolean hidesRows() {
     /** Whether the user has the {@code inprog} action, and so may see the clients and queries of others. */
     boolean mayListOperations();
 
-/** Whether the user has the {@code find} action on a whole database. */
-boolean mayRead(String database);
+    /** Whether the user has the {@code find} action on a whole database. */
+    boolean mayRead(String database);
 
     /** Whether {@link #visible} can remove rows or fields. */
     boolean hidesRows();

@@ -1,16 +1,16 @@
 package io.ostraka.core.operation;
 
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
+import java.util.Locale;
+import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonType;
 import org.bson.BsonValue;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.KeyString;
-import java.util.Locale;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import java.util.Optional;
-import io.ostraka.core.bson.RawCursor;
 
 /** A value of the field that {@code configureTenants} has named for a database. Equal numbers of any type are one tenant. */
 @NullMarked

@@ -47,8 +47,8 @@ public final class Waits {
     private final Map<Kind, Long> totalNanos = new EnumMap<>(Kind.class);
     private Optional<LockHolder> longestBlocker = Optional.empty();
     private long longestLockNanos;
-private long blockedNanos;
-private long blockedSince;
+    private long blockedNanos;
+    private long blockedSince;
 
     Waits(Clock clock) {
         this.clock = clock;
@@ -67,8 +67,10 @@ private long blockedSince;
         Optional<LockHolder> blocker = wait.holder().get();
         blocker.ifPresent(LockHolder::recordConflict);
         synchronized (this) {
-            if (current.isEmpty()) { blockedSince = wait.sinceNanos(); }
-current.add(wait);
+            if (current.isEmpty()) {
+                blockedSince = wait.sinceNanos();
+            }
+            current.add(wait);
         }
         try {
             return body.get();
@@ -81,7 +83,9 @@ current.add(wait);
         current.remove(wait);
         long nanos = clock.nanos() - wait.sinceNanos();
         totalNanos.merge(wait.kind(), nanos, Long::sum);
-if (current.isEmpty()) { blockedNanos += wait.sinceNanos() + nanos - blockedSince; }
+        if (current.isEmpty()) {
+            blockedNanos += wait.sinceNanos() + nanos - blockedSince;
+        }
         if (blocker.isPresent() && nanos >= longestLockNanos) {
             longestLockNanos = nanos;
             longestBlocker = blocker;
@@ -98,10 +102,14 @@ if (current.isEmpty()) { blockedNanos += wait.sinceNanos() + nanos - blockedSinc
     }
 
     /** Returns the time of the finished waits. Parallel waits add up. */
-    public synchronized Map<Kind, Long> totalNanos() { return new EnumMap<>(totalNanos); }
+    public synchronized Map<Kind, Long> totalNanos() {
+        return new EnumMap<>(totalNanos);
+    }
 
-/** Returns the time during which at least one wait was in progress. */
-public synchronized long blockedNanos() { return blockedNanos; }
+    /** Returns the time during which at least one wait was in progress. */
+    public synchronized long blockedNanos() {
+        return blockedNanos;
+    }
 
     /** Returns the holder at the start of the longest finished wait for a lock. */
     public synchronized Optional<LockHolder> longestBlocker() {

@@ -1,9 +1,9 @@
 package io.ostraka.core.operation;
 
-import java.util.Optional;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
+import java.util.Optional;
 import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,7 +27,8 @@ public record Workload(String application, Optional<Tenant> tenant, String names
         Client client = operation.client();
         return new Workload(
                 // A user's name cannot contain the separator.
-                client.userName() + '\0' + client.appName().orElse(""), operation.examined().tenant(),
+                client.userName() + '\0' + client.appName().orElse(""),
+                operation.examined().tenant(),
                 operation.database() + "." + collection,
                 operation
                         .examined()
@@ -42,8 +43,11 @@ public record Workload(String application, Optional<Tenant> tenant, String names
         return TimeSlice.isAbandoning(this);
     }
 
-    public Workload withoutTenant() { return new Workload(application, Optional.empty(), namespace, shape); }
+    public Workload withoutTenant() {
+        return new Workload(application, Optional.empty(), namespace, shape);
+    }
 
-List<Object> path() { return List.of(application, tenant, namespace, shape);
+    List<Object> path() {
+        return List.of(application, tenant, namespace, shape);
     }
 }

@@ -74,7 +74,8 @@ public enum NamespaceKind {
                     "reshardingOperations",
                     "shards",
                     "userAdoptions",
-                    "version", "zoneDepartures" -> SHARDING;
+                    "version",
+                    "zoneDepartures" -> SHARDING;
             case "sampledQueries", "settings", "tags" -> SETTINGS;
             default -> name.startsWith("localResharding") ? SHARDING : ORDINARY;
         };

@@ -330,9 +330,11 @@ public final class ShardKey {
     }
 
     /** Returns a value as the field at this position appears in a bound. */
-public BsonValue boundValue(int position, BsonValue value) { return hash(fields.get(position), value); }
+    public BsonValue boundValue(int position, BsonValue value) {
+        return hash(fields.get(position), value);
+    }
 
-private List<BsonValue> valuesIn(RawDocument document, boolean stored) {
+    private List<BsonValue> valuesIn(RawDocument document, boolean stored) {
         List<BsonValue> values = new ArrayList<>(fields.size());
         for (ShardKeyField field : fields) {
             RawCursor value = field.hashed() ? field.find(document, pattern, stored) : null;

@@ -1,7 +1,5 @@
 package io.ostraka.core.operation;
 
-import org.bson.BsonString;
-import java.util.Optional;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.time.Clock;
@@ -11,9 +9,11 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.Random;
 import java.util.function.Consumer;
 import java.util.stream.IntStream;
+import org.bson.BsonString;
 import org.junit.jupiter.api.RepeatedTest;
 import org.junit.jupiter.api.RepetitionInfo;
 import org.junit.jupiter.api.Test;
@@ -104,8 +104,7 @@ class TurnQueueTest {
         IntStream.range(0, 200).forEach(i -> repeat(workload("", "d.big", i % 3), 50, false));
         assertThat(turnsUntilEnd(new Request(workload("", "d.small", 1), 10, 0)))
                 .isEqualTo(20);
-        assertThat(turnsUntilEnd(new Request(workload("", "d.big", 7), 10, 0)))
-                .isEqualTo(40);
+        assertThat(turnsUntilEnd(new Request(workload("", "d.big", 7), 10, 0))).isEqualTo(40);
     }
 
     @Test
@@ -129,8 +128,7 @@ class TurnQueueTest {
         assertThat(turnsUntilEnd(batch)).isEqualTo(5);
 
         IntStream.range(0, 100).forEach(_ -> repeat(SCAN, 50, true));
-        assertThat(turnsUntilEnd(new Request(workload("shop", "d.c", 1), 1, 0)))
-                .isLessThanOrEqualTo(2 * 102);
+        assertThat(turnsUntilEnd(new Request(workload("shop", "d.c", 1), 1, 0))).isLessThanOrEqualTo(2 * 102);
     }
 
     private void attempt(int cost, int retries, Consumer<Boolean> outcome) {
@@ -226,14 +224,17 @@ class TurnQueueTest {
         assertThat(request.job.turns).isEqualTo(cost);
     }
 
+    private static Workload workload(String application, String namespace, int shape) {
+        return new Workload(application, Optional.empty(), namespace, shape);
+    }
 
-private static Workload workload(String application, String namespace, int shape) { return new Workload(application, Optional.empty(), namespace, shape); }
+    private static Workload ofTenant(String tenant, int shape) {
+        return new Workload("api", Optional.of(Tenant.require("d", new BsonString(tenant))), "d.c", shape);
+    }
 
-private static Workload ofTenant(String tenant, int shape) { return new Workload("api", Optional.of(Tenant.require("d", new BsonString(tenant))), "d.c", shape); }
-
-@Test
-void aTenantWithManyClientsAndShapesGetsOneShare() {
-    IntStream.range(0, 200).forEach(i -> repeat(ofTenant("large", i % 10), 50, false));
-    assertThat(turnsUntilEnd(new Request(ofTenant("small", 1), 10, 0))).isLessThanOrEqualTo(20);
-}
+    @Test
+    void aTenantWithManyClientsAndShapesGetsOneShare() {
+        IntStream.range(0, 200).forEach(i -> repeat(ofTenant("large", i % 10), 50, false));
+        assertThat(turnsUntilEnd(new Request(ofTenant("small", 1), 10, 0))).isLessThanOrEqualTo(20);
+    }
 }

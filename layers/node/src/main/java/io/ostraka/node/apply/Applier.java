@@ -197,7 +197,7 @@ final class Applier {
         CommitIndex.truncate(batch, stored.truncator(), below);
         data.count(new Change.Count(Change.OPLOG, new DocumentSum(0, -images.truncate(below), 0), DocumentSum.NONE));
         stored.referenced().truncate(below);
-stored.redo().requestTruncation();
+        stored.redo().requestTruncation();
     }
 
     private static Optional<RawDocument> document(List<Change> changes, int position) {

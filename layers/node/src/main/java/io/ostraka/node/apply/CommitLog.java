@@ -27,9 +27,9 @@ interface CommitLog {
     default void trim() {}
 
     /** Flushes the store and deletes this log's files. The next batch starts new ones. */
-default void restart() {}
+    default void restart() {}
 
-/** Makes the store independent of this log. */
+    /** Makes the store independent of this log. */
     default void close() {}
 
     /** Returns the log of entries that are durable when they arrive: from Raft, or from a replayed file. */

@@ -162,11 +162,13 @@ final class LocalLog implements CommitLog {
     }
 
     @Override
-    public void close() { background.shutdown();
-restart(); }
+    public void close() {
+        background.shutdown();
+        restart();
+    }
 
-@Override
-public void restart() {
+    @Override
+    public void restart() {
         JournalWriter ended = writer;
         writer = null;
         if (ended != null) {

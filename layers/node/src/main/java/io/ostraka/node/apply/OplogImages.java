@@ -27,9 +27,9 @@ public final class OplogImages {
     private static final int MIN_BYTES = 16 << 10;
 
     /** An image keeps overwritten values, which {@code deletedDataRetention} must be able to expire. */
-private static final int MAX_REUSE_SECONDS = 1_800;
+    private static final int MAX_REUSE_SECONDS = 1_800;
 
-// The kinds of rows. Their keys follow those of all oplog entries.
+    // The kinds of rows. Their keys follow those of all oplog entries.
     private static final int BY_RECORD = 0;
     private static final int BY_LAST_USE = 1;
     private static final int IMAGE = 2;
@@ -71,7 +71,8 @@ private static final int MAX_REUSE_SECONDS = 1_800;
         byte[] document = put.document().toByteArray();
         byte[] record = new RecordStore(put.collection()).key(put.id());
         Usage usage = usage(record);
-        if (usage != null && (time >>> 32) - (Keys.getLong(usage.imageId(), 0) >>> 32) < MAX_REUSE_SECONDS) { byte[] image = image(usage.imageId());
+        if (usage != null && (time >>> 32) - (Keys.getLong(usage.imageId(), 0) >>> 32) < MAX_REUSE_SECONDS) {
+            byte[] image = image(usage.imageId());
             // Deltas grow as the document drifts from its image. A new image at most doubles what they have cost.
             Optional<byte[]> delta = BsonDelta.between(image, document)
                     .filter(bytes -> usage.deltaBytes() + bytes.length <= document.length);
@@ -150,10 +151,13 @@ private static final int MAX_REUSE_SECONDS = 1_800;
     }
 
     /** Returns the cluster time of the oldest image, or -1 if there is none. */
-public static long oldest(StoreSnapshot store) {
- try (Rows images = store.rows(Family.OPLOG, key(IMAGE), key(IMAGE + 1))) { return images.first() ? Keys.getLong(images.key(), key(IMAGE).length) : -1; } }
+    public static long oldest(StoreSnapshot store) {
+        try (Rows images = store.rows(Family.OPLOG, key(IMAGE), key(IMAGE + 1))) {
+            return images.first() ? Keys.getLong(images.key(), key(IMAGE).length) : -1;
+        }
+    }
 
-public static byte[] read(StoreSnapshot store, byte[] id) {
+    public static byte[] read(StoreSnapshot store, byte[] id) {
         return Objects.requireNonNull(store.stored(Family.OPLOG, key(IMAGE, id)), "the base image");
     }
 

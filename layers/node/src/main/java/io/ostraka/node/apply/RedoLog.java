@@ -36,7 +36,7 @@ public final class RedoLog {
     private long start;
     private long end;
     private boolean disabled;
-private boolean truncationRequested;
+    private boolean truncationRequested;
 
     private RedoLog() {}
 
@@ -61,12 +61,16 @@ private boolean truncationRequested;
     }
 
     /** Whether any part of the log before an offset is stored. */
-public boolean hasBytesBefore(long offset) { return start < Math.min(end, offset); }
+    public boolean hasBytesBefore(long offset) {
+        return start < Math.min(end, offset);
+    }
 
-/** Makes the next append delete all archived bytes, however few they are. */
-void requestTruncation() { truncationRequested = true; }
+    /** Makes the next append delete all archived bytes, however few they are. */
+    void requestTruncation() {
+        truncationRequested = true;
+    }
 
-/** Returns the first offset that a lease retains, or empty if the lease has ended. */
+    /** Returns the first offset that a lease retains, or empty if the lease has ended. */
     public Optional<Long> retainedFrom(UUID lease) {
         return Optional.ofNullable(leases.get(lease)).map(Lease::from);
     }
@@ -123,8 +127,9 @@ void requestTruncation() { truncationRequested = true; }
         long needed = leases.values().stream().mapToLong(Lease::from).min().orElse(end);
         if (needed - start >= (leases.isEmpty() || truncationRequested ? 1 : TRUNCATION_BYTES)) {
             batch.deleteRange(Family.META, key(start), key(needed));
-            start = needed; }
-truncationRequested = false;
+            start = needed;
+        }
+        truncationRequested = false;
         ByteBuffer out = ByteBuffer.allocate(Long.BYTES * (2 + 5 * leases.size()))
                 .putLong(start)
                 .putLong(end);

@@ -1,6 +1,5 @@
 package io.ostraka.node.apply;
 
-import io.ostraka.storage.Family;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.check.CheckedMode;
 import io.ostraka.core.error.ErrorCode;
@@ -15,6 +14,7 @@ import io.ostraka.replication.ReplicatedState;
 import io.ostraka.storage.Batch;
 import io.ostraka.storage.CheckpointReader;
 import io.ostraka.storage.Engine;
+import io.ostraka.storage.Family;
 import io.ostraka.storage.IndexStore;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.StoreSnapshot;
@@ -247,15 +247,24 @@ public final class StateMachine implements ReplicatedState {
     }
 
     /** Deletes the journal, whose reused segments hold former writes. Throws under {@code fsyncLock}. */
-public void restartJournal() {
- engine.files().flushUnlessFrozen(); // Writes wait for the second flush, which is then short.
- engine.files().whileUnfrozen("delete the journal", () -> exclusively(() -> { if (!stopped) { log.restart(); } }));
-}
+    public void restartJournal() {
+        engine.files().flushUnlessFrozen(); // Writes wait for the second flush, which is then short.
+        engine.files()
+                .whileUnfrozen(
+                        "delete the journal",
+                        () -> exclusively(() -> {
+                            if (!stopped) {
+                                log.restart();
+                            }
+                        }));
+    }
 
-/** Writes a batch that changes nothing, so that the next flush creates a file. */
-public void touch() { writeDerived(batch -> batch.delete(Family.META, new byte[1])); }
+    /** Writes a batch that changes nothing, so that the next flush creates a file. */
+    public void touch() {
+        writeDerived(batch -> batch.delete(Family.META, new byte[1]));
+    }
 
-/** Deletes the history beyond the limits, and the dropped data that only it needed. */
+    /** Deletes the history beyond the limits, and the dropped data that only it needed. */
     public void expireHistory(HistoryLimits limits) {
         writeDerived(batch -> {
             stored.history().expire(limits, state().time(), batch);

@@ -1,6 +1,5 @@
 package io.ostraka.node.command;
 
-import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.command.admin.ConcernDefaults;
 import io.ostraka.command.admin.CurrentOperations;
 import io.ostraka.command.admin.MapReduceCommand;
@@ -12,6 +11,7 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.SnapshotReads;
 import io.ostraka.command.dispatch.Usage;
 import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.command.spec.ReplicationSpecs;
 import io.ostraka.command.watch.StreamPoll;
 import io.ostraka.core.bson.RawDocument;
@@ -178,8 +178,12 @@ public final class NodeCommands {
                         .handle((wanted, operation) -> shown(Optional.of(concerns.change(wanted, operation)), member)),
                 member.set()));
         all.add(DiagnosticSpecs.ERASURE_STATUS.handle((_, _) -> member.erasure().report()));
-all.addAll(new ClusterSettingsCommands(
-                        member.rules(), !member.settings().guard().equals(PlacementGuard.OPEN), member::formatVersion, member.erasure()::check, member::upgradeFormat)
+        all.addAll(new ClusterSettingsCommands(
+                        member.rules(),
+                        !member.settings().guard().equals(PlacementGuard.OPEN),
+                        member::formatVersion,
+                        member.erasure()::check,
+                        member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));
         return List.copyOf(all);
     }

@@ -1,47 +1,47 @@
 package io.ostraka.node.erasure;
 
-import java.util.ArrayList;
-import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.BackgroundScheduler;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.task.Task;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.OplogImages;
+import io.ostraka.node.apply.RedoLog;
+import io.ostraka.node.apply.StateMachine;
+import io.ostraka.node.expiry.OplogTruncator;
+import io.ostraka.node.expiry.SessionExpiry;
+import io.ostraka.node.local.Profiles;
+import io.ostraka.node.placement.PlacementGuard;
+import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.write.AtomicWrite;
+import io.ostraka.node.write.WriteUnits;
+import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.storage.Engine;
+import io.ostraka.storage.StorageFailure;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.time.Instant;
+import java.util.ArrayList;
+import java.util.Collections;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import java.util.function.Function;
+import java.util.function.LongSupplier;
+import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
-import io.ostraka.core.time.Clock;
-import java.util.Collections;
-import io.ostraka.core.error.CommandException;
-import java.time.Duration;
-import io.ostraka.storage.Engine;
-import java.util.function.Function;
-import java.io.IOException;
-import java.time.Instant;
-import java.util.List;
-import org.slf4j.Logger;
-import org.slf4j.LoggerFactory;
-import java.util.function.LongSupplier;
-import java.util.Map;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.node.apply.OplogImages;
-import io.ostraka.node.expiry.OplogTruncator;
-import java.util.Optional;
-import java.nio.file.Path;
-import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.local.Profiles;
-import io.ostraka.node.apply.RedoLog;
-import io.ostraka.replicaset.ReplicaSet;
-import io.ostraka.node.expiry.SessionExpiry;
-import java.util.Set;
-import io.ostraka.node.view.Snapshot;
-import io.ostraka.node.view.Snapshots;
-import io.ostraka.node.apply.StateMachine;
-import io.ostraka.storage.StorageFailure;
-import java.util.function.Supplier;
-import io.ostraka.core.task.Task;
-import java.util.TreeSet;
-import io.ostraka.core.task.Trigger;
-import java.io.UncheckedIOException;
-import io.ostraka.node.write.WriteUnits;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * A member's background task for {@code deletedDataRetention}. As primary, it expires the shared copies and writes marks. In every
@@ -116,7 +116,8 @@ public final class Erasure implements Task.Step {
         attempt(holds, operation, () -> expireAsPrimary(retention.get(), operation));
         attempt(holds, operation, () -> erase(retention.get(), operation).forEach(hold -> holds.add(hold.toBson())));
         status = new Status(status.store(), status.erasedBeforeMillis(), List.copyOf(holds));
-        return Trigger.after(Collections.min(List.of(MAX_POLL, interval(retention.get()).dividedBy(4))));
+        return Trigger.after(
+                Collections.min(List.of(MAX_POLL, interval(retention.get()).dividedBy(4))));
     }
 
     private void attempt(List<BsonDocument> holds, Operation operation, Runnable work) {
@@ -133,9 +134,13 @@ public final class Erasure implements Task.Step {
             return;
         }
         ErasureMarks marks = ErasureMarks.read(parts.snapshots());
-        if (marks.newest().filter(mark -> Math.abs(clock.wallMillis() - mark.wallMillis()) < interval(retention).toMillis()).isEmpty()) {
+        if (marks.newest()
+                .filter(mark -> Math.abs(clock.wallMillis() - mark.wallMillis())
+                        < interval(retention).toMillis())
+                .isEmpty()) {
             // The other half of the retention is for the marks, the passes, and the copies that are made of copies.
-            long oplogMillis = Math.max(retention.toMillis() / 2, 1_000 * parts.historySeconds().getAsLong());
+            long oplogMillis = Math.max(
+                    retention.toMillis() / 2, 1_000 * parts.historySeconds().getAsLong());
             new SharedCopies(parts).expire(retention, marks, operation);
             parts.oplog().trimOlder(oplogMillis, operation);
         }
@@ -196,7 +201,9 @@ public final class Erasure implements Task.Step {
         if (waiting.isEmpty()) {
             pass = null;
             status = new Status(status.store(), running.mark.clearBeforeMillis(), List.of());
-            LOG.debug("Erased the data that was deleted before {}", Instant.ofEpochMilli(running.mark.clearBeforeMillis()));
+            LOG.debug(
+                    "Erased the data that was deleted before {}",
+                    Instant.ofEpochMilli(running.mark.clearBeforeMillis()));
         }
         return waiting;
     }
@@ -210,7 +217,9 @@ public final class Erasure implements Task.Step {
             reply.append("erasedBefore", new BsonDateTime(last.erasedBeforeMillis()));
         }
         if (parts.retention().get().isEmpty()) {
-            holds = new BsonArray(List.of(ErasureHold.describe("disabled", "The cluster parameter deletedDataRetention is not set, or has not reached this member yet.")));
+            holds = new BsonArray(List.of(ErasureHold.describe(
+                    "disabled",
+                    "The cluster parameter deletedDataRetention is not set, or has not reached this member yet.")));
         } else if (reply.isEmpty() && holds.isEmpty()) {
             holds.add(ErasureHold.describe("firstPass", "This member has not finished a pass since it started."));
         }

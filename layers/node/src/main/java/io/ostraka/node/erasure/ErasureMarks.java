@@ -1,24 +1,24 @@
 package io.ostraka.node.erasure;
 
-import org.bson.BsonBinary;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
+import java.util.List;
+import java.util.Optional;
+import java.util.UUID;
+import java.util.stream.IntStream;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
-import io.ostraka.node.catalog.Catalog;
-import java.util.stream.IntStream;
-import java.util.List;
-import io.ostraka.node.view.Lookup;
 import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.operation.Operation;
-import java.util.Optional;
-import io.ostraka.node.view.Snapshots;
-import java.util.stream.Stream;
-import java.util.UUID;
 
 /**
  * What the primaries of a replica set have established about the copies that all members share, such as orphans and session
@@ -65,7 +65,9 @@ record ErasureMarks(List<Mark> marks, List<ErasureHold> heldBy) {
         return Lookup.setDocument(snapshots, ID)
                 .map(stored -> new ErasureMarks(
                         stored.getArray("marks").stream().map(Mark::parse).toList(),
-                        stored.getArray("heldBy").stream().map(hold -> ErasureHold.valueOf(hold.asString().getValue())).toList()))
+                        stored.getArray("heldBy").stream()
+                                .map(hold -> ErasureHold.valueOf(hold.asString().getValue()))
+                                .toList()))
                 .orElse(new ErasureMarks(List.of(), List.of()));
     }
 
@@ -85,7 +87,11 @@ record ErasureMarks(List<Mark> marks, List<ErasureHold> heldBy) {
     void store(AtomicWrite writer, Operation operation) {
         BsonDocument stored = new BsonDocument("_id", ID)
                 .append("marks", new BsonArray(marks.stream().map(Mark::toBson).toList()))
-                .append("heldBy", new BsonArray(heldBy.stream().map(hold -> new BsonString(hold.name())).toList()));
+                .append(
+                        "heldBy",
+                        new BsonArray(heldBy.stream()
+                                .map(hold -> new BsonString(hold.name()))
+                                .toList()));
         var _ = writer.run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
             write.put(Catalog.SET_CONFIG, stored);
             return true;

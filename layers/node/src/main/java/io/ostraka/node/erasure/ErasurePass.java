@@ -1,23 +1,23 @@
 package io.ostraka.node.erasure;
 
-import java.util.ArrayList;
-import java.util.function.BooleanSupplier;
-import io.ostraka.core.time.Clock;
 import io.ostraka.core.file.Directories;
-import java.time.Duration;
-import java.nio.file.Files;
-import java.io.IOException;
-import java.util.List;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.operation.Operation;
-import java.util.Optional;
-import java.nio.file.Path;
+import io.ostraka.core.time.Clock;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.replicaset.RaftFolder;
 import io.ostraka.replication.raft.RaftGroup;
-import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.StoreEraser;
-import java.util.stream.Stream;
+import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.function.BooleanSupplier;
+import java.util.stream.Stream;
+import org.jspecify.annotations.NullMarked;
 
 /** Removes from one member's files and memory what the log up to a mark has deleted. Not thread-safe. */
 @NullMarked
@@ -57,7 +57,9 @@ final class ErasurePass {
             compacted = true;
         }
         pending.removeIf(condition -> condition.isMet().getAsBoolean());
-        return Stream.concat(compacted ? Stream.empty() : Stream.of(ErasureHold.CURSOR), pending.stream().map(Condition::hold))
+        return Stream.concat(
+                        compacted ? Stream.empty() : Stream.of(ErasureHold.CURSOR),
+                        pending.stream().map(Condition::hold))
                 .distinct()
                 .toList();
     }
@@ -96,7 +98,9 @@ final class ErasurePass {
         try {
             return raft.isEmpty()
                     || !raft.get().log().end().incarnation().equals(mark.incarnation())
-                    || raft.get().log().discardThrough(mark.index(), () -> parts.set().askForNoop(operation));
+                    || raft.get()
+                            .log()
+                            .discardThrough(mark.index(), () -> parts.set().askForNoop(operation));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

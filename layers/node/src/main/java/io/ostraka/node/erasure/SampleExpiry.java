@@ -1,21 +1,21 @@
 package io.ostraka.node.erasure;
 
-import java.util.stream.Gatherers;
-import java.util.ArrayList;
-import io.ostraka.node.write.AtomicWrite;
-import org.bson.BsonDateTime;
-import org.bson.BsonValue;
-import io.ostraka.node.catalog.CollectionEntry;
-import java.time.Duration;
-import java.util.List;
-import io.ostraka.core.placement.Namespace;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.core.operation.Operation;
-import java.util.Optional;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteLimits;
+import java.time.Duration;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Optional;
+import java.util.stream.Gatherers;
+import org.bson.BsonDateTime;
+import org.bson.BsonValue;
+import org.jspecify.annotations.NullMarked;
 
 /** Deletes sampled queries before their TTL index does. */
 @NullMarked
@@ -38,7 +38,9 @@ public final class SampleExpiry {
             }
             try (RecordCursor rows = snapshot.stored(collection.get()).scan()) {
                 while (rows.next()) {
-                    long created = rows.document().get("expireAt") instanceof BsonDateTime end ? end.getValue() - LIFETIME.toMillis() : 0;
+                    long created = rows.document().get("expireAt") instanceof BsonDateTime end
+                            ? end.getValue() - LIFETIME.toMillis()
+                            : 0;
                     if (created < beforeMillis) {
                         old.add(rows.document().get("_id"));
                     } else {
@@ -47,7 +49,9 @@ public final class SampleExpiry {
                 }
             }
         }
-        for (List<BsonValue> batch : old.stream().gather(Gatherers.windowFixed(WriteLimits.BACKGROUND_DOCUMENTS)).toList()) {
+        for (List<BsonValue> batch : old.stream()
+                .gather(Gatherers.windowFixed(WriteLimits.BACKGROUND_DOCUMENTS))
+                .toList()) {
             var _ = writer.run(List.of(SAMPLES), List.of(), operation, write -> {
                 batch.forEach(id -> write.delete(SAMPLES, id));
                 return true;

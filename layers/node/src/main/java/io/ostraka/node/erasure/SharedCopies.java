@@ -1,18 +1,18 @@
 package io.ostraka.node.erasure;
 
-import java.util.EnumMap;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.node.apply.RedoLog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
-import java.util.Collections;
+import io.ostraka.node.series.SeriesSealer;
+import io.ostraka.node.view.Snapshot;
 import java.time.Duration;
+import java.util.Collections;
+import java.util.EnumMap;
 import java.util.List;
 import java.util.Map;
 import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.operation.Operation;
-import io.ostraka.node.apply.RedoLog;
-import io.ostraka.node.series.SeriesSealer;
-import io.ostraka.node.view.Snapshot;
 
 /** Expires the replicated copies of deleted data on the primary, and records what is left in a mark. */
 @NullMarked
@@ -31,10 +31,18 @@ final class SharedCopies {
         // Transfers and transactions are read first, because their end deletes data that the other steps must see.
         try (Snapshot snapshot = parts.snapshots().open()) {
             since.putAll(parts.transfers().apply(snapshot));
-            snapshot.prepared().forEach(transaction -> since.merge(ErasureHold.PREPARED, Erasure.millisOf(transaction.time()), Math::min));
+            snapshot.prepared()
+                    .forEach(transaction ->
+                            since.merge(ErasureHold.PREPARED, Erasure.millisOf(transaction.time()), Math::min));
         }
         since.put(ErasureHold.SESSIONS, parts.sessions().expire(retention, operation));
-        since.put(ErasureHold.SAMPLES, SampleExpiry.deleteOlder(parts.writer(), parts.snapshots(), start - Erasure.interval(retention).toMillis(), operation));
+        since.put(
+                ErasureHold.SAMPLES,
+                SampleExpiry.deleteOlder(
+                        parts.writer(),
+                        parts.snapshots(),
+                        start - Erasure.interval(retention).toMillis(),
+                        operation));
         for (CollectionEntry series : parts.snapshots().catalog().all(CollectionTrait.TIME_SERIES)) {
             if (isSealed(series)) {
                 new SeriesSealer(parts.units(), parts.guard(), series, operation).runThoroughly(parts.background());
@@ -49,7 +57,11 @@ final class SharedCopies {
         ErasureMarks.Mark mark;
         try (Snapshot snapshot = parts.snapshots().open()) {
             mark = new ErasureMarks.Mark(
-                    start, clearBefore, snapshot.time(), snapshot.position().incarnation(), snapshot.position().index(),
+                    start,
+                    clearBefore,
+                    snapshot.time(),
+                    snapshot.position().incarnation(),
+                    snapshot.position().index(),
                     RedoLog.load(snapshot.store()).end());
         }
         marks.with(mark, holds).store(parts.writer(), operation);

@@ -1,7 +1,5 @@
 package io.ostraka.node.expiry;
 
-import java.util.concurrent.locks.ReentrantLock;
-import java.util.concurrent.locks.Lock;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Volume;
@@ -22,6 +20,8 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.locks.Lock;
+import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -105,7 +105,7 @@ public final class OplogTruncator implements Task.Step {
     private final Clock clock;
     private final Supplier<Limits> limits;
     private final LongSupplier neededFrom;
-private final Lock trimming;
+    private final Lock trimming;
 
     /** The number of written bytes at which the next check is due, and the event that reports it. Null before the first step. */
     private @Nullable CompletableFuture<Void> written;
@@ -119,13 +119,23 @@ private final Lock trimming;
      * @param neededFrom the earliest cluster time still needed, or -1 for none
      */
     public OplogTruncator(
-            WriteUnits units, Snapshots snapshots, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom) { this(units, snapshots, clock, limits, neededFrom, new ReentrantLock()); }
+            WriteUnits units, Snapshots snapshots, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom) {
+        this(units, snapshots, clock, limits, neededFrom, new ReentrantLock());
+    }
 
-/** Returns a task for another period as primary. Its truncations do not overlap with this one's. */
-public OplogTruncator copy() { return new OplogTruncator(units, snapshots, clock, limits, neededFrom, trimming); }
+    /** Returns a task for another period as primary. Its truncations do not overlap with this one's. */
+    public OplogTruncator copy() {
+        return new OplogTruncator(units, snapshots, clock, limits, neededFrom, trimming);
+    }
 
-private OplogTruncator(WriteUnits units, Snapshots snapshots, Clock clock, Supplier<Limits> limits, LongSupplier neededFrom, Lock trimming) {
-this.trimming = trimming;
+    private OplogTruncator(
+            WriteUnits units,
+            Snapshots snapshots,
+            Clock clock,
+            Supplier<Limits> limits,
+            LongSupplier neededFrom,
+            Lock trimming) {
+        this.trimming = trimming;
         this.units = units;
         this.snapshots = snapshots;
         this.clock = clock;
@@ -163,17 +173,26 @@ this.trimming = trimming;
     }
 
     /** Proposes a truncation if the oplog exceeds its limits. */
-    public void trim(Operation operation) { trim(limits.get(), operation); }
+    public void trim(Operation operation) {
+        trim(limits.get(), operation);
+    }
 
-/** Truncates the entries of at least this age, whatever the oplog's size. The minimum retention time still applies. */
-public void trimOlder(long millis, Operation operation) { trim(new Limits(1, 1, Math.max(millis, limits.get().retentionMillis())), operation); }
+    /** Truncates the entries of at least this age, whatever the oplog's size. The minimum retention time still applies. */
+    public void trimOlder(long millis, Operation operation) {
+        trim(new Limits(1, 1, Math.max(millis, limits.get().retentionMillis())), operation);
+    }
 
-/** Each proposal subtracts what it deletes from the oplog's totals, so two must not overlap. */
-private void trim(Limits bounds, Operation operation) {
- operation.awaitLock(trimming, Long.MAX_VALUE);
- try { propose(bounds, operation); } finally { trimming.unlock(); } }
+    /** Each proposal subtracts what it deletes from the oplog's totals, so two must not overlap. */
+    private void trim(Limits bounds, Operation operation) {
+        operation.awaitLock(trimming, Long.MAX_VALUE);
+        try {
+            propose(bounds, operation);
+        } finally {
+            trimming.unlock();
+        }
+    }
 
-private void propose(Limits bounds, Operation operation) {
+    private void propose(Limits bounds, Operation operation) {
         long needed = neededFrom.getAsLong();
         long now = clock.wallMillis();
         long upTo = 0;

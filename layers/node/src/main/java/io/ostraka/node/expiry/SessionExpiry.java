@@ -42,11 +42,14 @@ public final class SessionExpiry {
     }
 
     /** Deletes the session records beyond an age, or the usual one if that is less. Returns the time of the oldest one left. */
-public long expire(Duration maxAge, Operation operation) {
- var _ = deleteRecords(clock.wallMillis() - Math.min(maxAge.toMillis(), RETENTION.toMillis()), operation);
- return deleteRecords(Long.MIN_VALUE, operation); }
+    public long expire(Duration maxAge, Operation operation) {
+        var _ = deleteRecords(clock.wallMillis() - Math.min(maxAge.toMillis(), RETENTION.toMillis()), operation);
+        return deleteRecords(Long.MIN_VALUE, operation);
+    }
 
-public void run(Operation operation) { long before = clock.wallMillis() - RETENTION.toMillis(); var _ = deleteRecords(before, operation);
+    public void run(Operation operation) {
+        long before = clock.wallMillis() - RETENTION.toMillis();
+        var _ = deleteRecords(before, operation);
         OutcomeCleaner cleaner = new OutcomeCleaner(units);
         while (cleaner.deleteBatch(before, operation) > 0) {
             operation.checkAlive();
@@ -54,17 +57,19 @@ public void run(Operation operation) { long before = clock.wallMillis() - RETENT
     }
 
     /** Returns the time of the oldest record that it found, or {@link Long#MAX_VALUE}. */
-private long deleteRecords(long before, Operation operation) {
-long oldest = Long.MAX_VALUE;
+    private long deleteRecords(long before, Operation operation) {
+        long oldest = Long.MAX_VALUE;
         List<RawDocument> old = new ArrayList<>();
         try (Snapshot snapshot = snapshots.open()) {
             Optional<CollectionEntry> collection = snapshot.find(ReservedCollections.TRANSACTIONS);
-            if (collection.isEmpty()) { return oldest; }
+            if (collection.isEmpty()) {
+                return oldest;
+            }
             try (RecordCursor rows = snapshot.stored(collection.get()).scan()) {
                 while (rows.next()) {
                     SessionRecord record = SessionRecord.of(rows.document());
                     oldest = Math.min(oldest, record.wallMillis());
-if (record.wallMillis() < before) {
+                    if (record.wallMillis() < before) {
                         old.add(record.lsid());
                     }
                 }
@@ -73,6 +78,8 @@ if (record.wallMillis() < before) {
 
         for (int from = 0; from < old.size(); from += WriteLimits.BACKGROUND_DOCUMENTS) {
             int to = Math.min(old.size(), from + WriteLimits.BACKGROUND_DOCUMENTS);
-            var _ = sessions.forget(old.subList(from, to), before, operation); }
-return oldest; }
+            var _ = sessions.forget(old.subList(from, to), before, operation);
+        }
+        return oldest;
+    }
 }

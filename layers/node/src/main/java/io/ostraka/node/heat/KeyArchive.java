@@ -122,10 +122,10 @@ final class KeyArchive {
                 KeyHistory.pack(keys));
     }
 
-
-void discardBefore(long millis) {
- pending.removeIf(window -> window.startMillis() < millis);
- merged.removeIf(window -> window.startMillis() < millis);
- pendingBytes = pending.stream().mapToLong(KeyHistory.Window::bytes).sum();
- mergedBytes = merged.stream().mapToLong(KeyHistory.Window::bytes).sum(); }
+    void discardBefore(long millis) {
+        pending.removeIf(window -> window.startMillis() < millis);
+        merged.removeIf(window -> window.startMillis() < millis);
+        pendingBytes = pending.stream().mapToLong(KeyHistory.Window::bytes).sum();
+        mergedBytes = merged.stream().mapToLong(KeyHistory.Window::bytes).sum();
+    }
 }

@@ -97,12 +97,12 @@ final class KeyHistory {
                 .toList();
     }
 
-
-/** Discards the windows that start before a time. */
-synchronized void discardBefore(long millis) {
- detailed.removeIf(window -> window.startMillis() < millis);
- thinned.removeIf(window -> window.startMillis() < millis);
- detailedBytes = detailed.stream().mapToLong(Window::bytes).sum();
- thinnedBytes = thinned.stream().mapToLong(Window::bytes).sum();
- archive.ifPresent(older -> older.discardBefore(millis)); }
+    /** Discards the windows that start before a time. */
+    synchronized void discardBefore(long millis) {
+        detailed.removeIf(window -> window.startMillis() < millis);
+        thinned.removeIf(window -> window.startMillis() < millis);
+        detailedBytes = detailed.stream().mapToLong(Window::bytes).sum();
+        thinnedBytes = thinned.stream().mapToLong(Window::bytes).sum();
+        archive.ifPresent(older -> older.discardBefore(millis));
+    }
 }

@@ -183,12 +183,13 @@ public final class KeySampler {
     }
 
     /** Discards the samples beyond an age. */
-public void discardOlder(long ageMillis, Clock clock) {
- long millis = clock.nanos() / 1_000_000 - ageMillis;
- history.discardBefore(millis);
- operations.discardBefore(millis); }
+    public void discardOlder(long ageMillis, Clock clock) {
+        long millis = clock.nanos() / 1_000_000 - ageMillis;
+        history.discardBefore(millis);
+        operations.discardBefore(millis);
+    }
 
-/** Must be called once a second. */
+    /** Must be called once a second. */
     public synchronized void tick(Clock clock) {
         long now = clock.nanos() / 1_000_000;
         if (now - windowStartMillis < MIN_WINDOW_MILLIS) {

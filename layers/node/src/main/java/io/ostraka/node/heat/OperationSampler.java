@@ -112,6 +112,7 @@ final class OperationSampler {
         return samples;
     }
 
-
-void discardBefore(long millis) { history.discardBefore(millis); }
+    void discardBefore(long millis) {
+        history.discardBefore(millis);
+    }
 }

@@ -70,7 +70,9 @@ final class ProfileCollection implements VirtualSource {
         }
     }
 
-
-synchronized void discardBefore(long wallMillis) {
- for (; !entries.isEmpty() && entries.element().get("ts").asDateTime().getValue() < wallMillis; first++) { bytes -= entries.remove().size(); } }
+    synchronized void discardBefore(long wallMillis) {
+        for (; !entries.isEmpty() && entries.element().get("ts").asDateTime().getValue() < wallMillis; first++) {
+            bytes -= entries.remove().size();
+        }
+    }
 }

@@ -125,6 +125,7 @@ public final class Profiles implements ProfileStore {
         }
     }
 
-
-public void discardBefore(long wallMillis) { profiles.values().forEach(profile -> profile.discardBefore(wallMillis)); }
+    public void discardBefore(long wallMillis) {
+        profiles.values().forEach(profile -> profile.discardBefore(wallMillis));
+    }
 }

@@ -1,7 +1,5 @@
 package io.ostraka.node.member;
 
-import java.time.Duration;
-import java.util.Optional;
 import io.ostraka.command.admin.Parameters.Parameter;
 import io.ostraka.core.file.Volume;
 import io.ostraka.core.log.LogEvent;
@@ -15,7 +13,9 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.directory.DiskMonitor;
+import java.time.Duration;
 import java.util.List;
+import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
@@ -43,7 +43,7 @@ public final class HistoryRetention {
 
     private final Supplier<OptionalLong> clusterWindowSeconds;
     private final Supplier<Optional<Duration>> deletedDataRetention;
-private final HistoryBudget budget;
+    private final HistoryBudget budget;
     private volatile LongSupplier diskBytes;
     private volatile Function<Snapshot, List<HistoryBudget.Orphans>> orphans = _ -> List.of();
     private volatile long ownWindowSeconds = UNSET;
@@ -55,8 +55,9 @@ private final HistoryBudget budget;
             StateMachine machine,
             Snapshots snapshots,
             DiskMonitor monitor,
-            Supplier<OptionalLong> clusterWindowSeconds, Supplier<Optional<Duration>> deletedDataRetention) {
-this.deletedDataRetention = deletedDataRetention;
+            Supplier<OptionalLong> clusterWindowSeconds,
+            Supplier<Optional<Duration>> deletedDataRetention) {
+        this.deletedDataRetention = deletedDataRetention;
         this.machine = machine;
         this.snapshots = snapshots;
         this.monitor = monitor;
@@ -141,7 +142,10 @@ this.deletedDataRetention = deletedDataRetention;
         }
     }
 
-    long windowSeconds() { return Math.min(configuredWindowSeconds().orElse(DEFAULT_WINDOW_SECONDS), deletedDataRetention.get().map(Duration::toSeconds).orElse(Long.MAX_VALUE));
+    long windowSeconds() {
+        return Math.min(
+                configuredWindowSeconds().orElse(DEFAULT_WINDOW_SECONDS),
+                deletedDataRetention.get().map(Duration::toSeconds).orElse(Long.MAX_VALUE));
     }
 
     private OptionalLong configuredWindowSeconds() {

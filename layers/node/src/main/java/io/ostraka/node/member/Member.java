@@ -1,6 +1,5 @@
 package io.ostraka.node.member;
 
-import io.ostraka.node.expiry.OplogTruncator;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_AT_SHUTDOWN;
 import static io.ostraka.core.error.ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE;
 
@@ -33,6 +32,7 @@ import io.ostraka.node.crud.Inserter;
 import io.ostraka.node.disk.Compactor;
 import io.ostraka.node.disk.DiskMaintenance;
 import io.ostraka.node.disk.Scrubber;
+import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.local.FixedCollection;
 import io.ostraka.node.local.Oplog;
@@ -134,7 +134,7 @@ public final class Member implements AutoCloseable {
     private final StoredConcerns concerns;
     private final StoredRules rules;
     private final HistoryRetention history;
-private final MemberErasure erasure;
+    private final MemberErasure erasure;
 
     private final MemberParameters parameters = new MemberParameters();
     private final OplogBounds oplogBounds = new OplogBounds(this);
@@ -239,7 +239,8 @@ private final MemberErasure erasure;
                 // The database local keeps the shortest history.
                 () -> owner.isPresent()
                         ? OptionalLong.of(0)
-                        : rules.all().parameters().historyWindowSeconds(), this::deletedDataRetention);
+                        : rules.all().parameters().historyWindowSeconds(),
+                this::deletedDataRetention);
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
@@ -269,9 +270,10 @@ private final MemberErasure erasure;
                     atomicWrite, set.format()::checkMembers, internal("raiseFormat", Deadline.never(settings.clock())));
             return () -> {};
         });
-        OplogTruncator oplog = new OplogTruncator(units, snapshots, settings.clock(), oplogBounds, () -> oplogNeededFrom.getAsLong());
-primaryServices.add(term -> PrimaryTasks.start(this, oplog, term));
-erasure = new MemberErasure(this, machine, oplog, tasks);
+        OplogTruncator oplog =
+                new OplogTruncator(units, snapshots, settings.clock(), oplogBounds, () -> oplogNeededFrom.getAsLong());
+        primaryServices.add(term -> PrimaryTasks.start(this, oplog, term));
+        erasure = new MemberErasure(this, machine, oplog, tasks);
     }
 
     private static DiskAdmission diskAdmission(MemberSettings settings, Engine engine) {
@@ -440,7 +442,7 @@ erasure = new MemberErasure(this, machine, oplog, tasks);
         transactions().expire(now);
 
         backups.expire();
-erasure.startIfEnabled();
+        erasure.startIfEnabled();
         int unused = engine.releaseIdleIterators();
         engine.files().unlessFrozen(() -> {
             engine.tuneCompaction();
@@ -661,11 +663,15 @@ erasure.startIfEnabled();
         return history;
     }
 
-    public MemberErasure erasure() { return erasure; }
+    public MemberErasure erasure() {
+        return erasure;
+    }
 
-Optional<Duration> deletedDataRetention() { return rules.all().parameters().deletedDataRetention(); }
+    Optional<Duration> deletedDataRetention() {
+        return rules.all().parameters().deletedDataRetention();
+    }
 
-public StoredRules rules() {
+    public StoredRules rules() {
         return rules;
     }
 

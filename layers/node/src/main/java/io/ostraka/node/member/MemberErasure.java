@@ -1,21 +1,21 @@
 package io.ostraka.node.member;
 
-import java.util.concurrent.atomic.AtomicBoolean;
-import org.bson.BsonDocument;
 import io.ostraka.command.admin.ClusterParameters;
-import java.time.Duration;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.task.TaskScope;
+import io.ostraka.core.task.Trigger;
+import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.erasure.Erasure;
 import io.ostraka.node.erasure.ErasureHold;
-import io.ostraka.core.error.ErrorCode;
-import java.util.function.Function;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.view.Snapshot;
-import io.ostraka.node.apply.StateMachine;
-import io.ostraka.core.task.TaskScope;
-import io.ostraka.core.task.Trigger;
+import java.time.Duration;
+import java.util.Map;
+import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Function;
+import org.bson.BsonDocument;
+import org.jspecify.annotations.NullMarked;
 
 /** Connects {@link Erasure} to a member, and starts it once the cluster parameter is set. Thread-safe. */
 @NullMarked
@@ -66,7 +66,8 @@ public final class MemberErasure {
         long sessions = Math.max(sessionTimeout.toSeconds(), SessionExpiry.RETENTION.toSeconds());
         long history = parameters.historyWindowSeconds().orElse(HistoryRetention.DEFAULT_WINDOW_SECONDS);
         long oplog = member.oplogBounds().get().retentionMillis() / 1_000;
-        long seconds = parameters.deletedDataRetention().map(Duration::toSeconds).orElse(Long.MAX_VALUE);
+        long seconds =
+                parameters.deletedDataRetention().map(Duration::toSeconds).orElse(Long.MAX_VALUE);
         if (!allowsAnyRetention && seconds < Math.max(sessions, Math.max(history, oplog))) {
             throw ErrorCode.BAD_VALUE.because(
                     "deletedDataRetention (%d s) must be at least the session timeout (%d s), the snapshot history (%d s) and the oplog's minimum retention (%d s)",

@@ -20,7 +20,6 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.replicaset.MembershipTasks;
 import java.time.Duration;
 import java.util.function.Function;
-import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -43,8 +42,7 @@ final class PrimaryTasks {
 
         task.apply("index-builds").once(member.indexes()::resume);
         task.apply("temporary-collections").once(new TemporaryCollectionCleaner(units, member.collections())::run);
-        task.apply("oplog-truncation")
-                .start(Trigger.NOW, oplog.copy());
+        task.apply("oplog-truncation").start(Trigger.NOW, oplog.copy());
         task.apply("ttl-monitor")
                 .start(
                         Trigger.NOW,

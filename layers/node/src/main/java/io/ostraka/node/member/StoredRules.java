@@ -1,17 +1,17 @@
 package io.ostraka.node.member;
 
-import io.ostraka.command.tenant.TenantFields;
-import io.ostraka.core.operation.Tenant;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.WriteBlock;
+import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
@@ -176,7 +176,8 @@ public final class StoredRules implements QueryRules {
         }
     }
 
-
-@Override
-public TenantFields tenants() { return all().tenants(); }
+    @Override
+    public TenantFields tenants() {
+        return all().tenants();
+    }
 }

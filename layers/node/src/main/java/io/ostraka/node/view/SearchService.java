@@ -1,6 +1,5 @@
 package io.ostraka.node.view;
 
-import java.util.function.BooleanSupplier;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.query.run.DocumentStream;
@@ -9,6 +8,7 @@ import io.ostraka.query.search.SearchIndexSpec;
 import io.ostraka.query.search.SearchIndexStatus;
 import io.ostraka.query.search.SearchQuery;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import org.jspecify.annotations.NullMarked;
 
 /** A member's search indexes; see decision 85. Thread-safe. */
@@ -30,10 +30,9 @@ public interface SearchService {
     /** Waits until a collection's indexes are built and nearly current, so that a clone cannot outrun them. */
     void awaitIndexed(ReadableCollection collection, RunContext.Interruption interruption);
 
-
-/**
- * Starts to remove the documents that have been deleted or replaced so far from the files of all indexes. One thread must poll the
- * result, which continues the work, until it is true.
- */
-BooleanSupplier erase();
+    /**
+     * Starts to remove the documents that have been deleted or replaced so far from the files of all indexes. One thread must poll the
+     * result, which continues the work, until it is true.
+     */
+    BooleanSupplier erase();
 }

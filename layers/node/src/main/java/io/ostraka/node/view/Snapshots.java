@@ -1,6 +1,5 @@
 package io.ostraka.node.view;
 
-import java.util.function.BooleanSupplier;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
@@ -25,6 +24,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 
@@ -58,9 +58,11 @@ public final class Snapshots {
     }
 
     /** Starts {@link SearchService#erase}, if this member can have search indexes. */
-public Optional<BooleanSupplier> eraseSearchIndexes() { return search.map(SearchService::erase); }
+    public Optional<BooleanSupplier> eraseSearchIndexes() {
+        return search.map(SearchService::erase);
+    }
 
-public SearchService search() {
+    public SearchService search() {
         return search.orElseThrow(
                 () -> ErrorCode.SEARCH_NOT_ENABLED.because("This database cannot have search indexes"));
     }

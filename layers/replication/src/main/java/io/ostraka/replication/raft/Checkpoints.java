@@ -1,6 +1,5 @@
 package io.ostraka.replication.raft;
 
-import java.util.List;
 import io.ostraka.core.file.Directories;
 import io.ostraka.replication.LogPosition;
 import java.io.IOException;
@@ -8,6 +7,7 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayDeque;
+import java.util.List;
 import java.util.Optional;
 import java.util.Queue;
 import java.util.Set;
@@ -82,11 +82,15 @@ final class Checkpoints {
         }
     }
 
-    List<SegmentFile> segments() throws IOException { return SegmentFile.list(group); }
+    List<SegmentFile> segments() throws IOException {
+        return SegmentFile.list(group);
+    }
 
-void discardBefore(long index) { retention.discardBefore(index); }
+    void discardBefore(long index) {
+        retention.discardBefore(index);
+    }
 
-boolean isPurging() {
+    boolean isPurging() {
         return !purging.isDone();
     }
 

@@ -39,7 +39,7 @@ final class LogRetention {
     private final Clock clock;
     private final Map<String, Follower> followers = new ConcurrentHashMap<>();
     private volatile boolean diskLow;
-private volatile long unwantedBefore = Long.MIN_VALUE;
+    private volatile long unwantedBefore = Long.MIN_VALUE;
 
     LogRetention(Path group, RaftLimits limits, Clock clock) {
         this.group = group;
@@ -86,9 +86,11 @@ private volatile long unwantedBefore = Long.MIN_VALUE;
     }
 
     /** Keeps the entries before an index only for a follower that needs them. */
-void discardBefore(long index) { unwantedBefore = index; }
+    void discardBefore(long index) {
+        unwantedBefore = index;
+    }
 
-private boolean isRecent(Follower follower) {
+    private boolean isRecent(Follower follower) {
         return clock.nanos() - follower.contactNanos() < CONTACT_NANOS;
     }
 

@@ -1,7 +1,7 @@
 package io.ostraka.replication.raft;
 
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.raft.patch.LogCacheSize;
 import java.io.IOException;
@@ -26,16 +26,16 @@ public final class MemberLog {
     private static final Logger LOG = LoggerFactory.getLogger(MemberLog.class);
 
     private static final long ROLL_WAIT_MILLIS = 100;
-private static final long ROLL_POLL_NANOS = 200_000;
+    private static final long ROLL_POLL_NANOS = 200_000;
 
-private final RaftGroup.Settings settings;
+    private final RaftGroup.Settings settings;
     private final Supplier<RaftServer.Division> division;
     private final Checkpoints checkpoints;
     private final EntryApplier applier;
     private final RaftFiles files;
     private final GroupEvents events;
     private final AtomicBoolean truncating = new AtomicBoolean();
-private volatile boolean rolling;
+    private volatile boolean rolling;
 
     MemberLog(
             RaftGroup.Settings settings,
@@ -124,36 +124,52 @@ private volatile boolean rolling;
     }
 
     /**
- * Takes a step toward deleting the segments with entries up to an index, and returns whether they are gone. The needs of the followers
- * still come first.
- *
- * @param requestEntry makes the primary append an entry
- */
-public boolean discardThrough(long index, Runnable requestEntry) throws IOException {
- List<SegmentFile> segments = checkpoints.segments();
- if (segments.isEmpty() || segments.getFirst().first() > index) { return true; }
- Optional<SegmentFile> later = segments.stream().filter(segment -> segment.first() > index).findFirst();
- if (later.isPresent()) { checkpoints.discardBefore(later.get().first()); truncate(); } else { rollSegment(requestEntry); }
- return false;
-}
+     * Takes a step toward deleting the segments with entries up to an index, and returns whether they are gone. The needs of the followers
+     * still come first.
+     *
+     * @param requestEntry makes the primary append an entry
+     */
+    public boolean discardThrough(long index, Runnable requestEntry) throws IOException {
+        List<SegmentFile> segments = checkpoints.segments();
+        if (segments.isEmpty() || segments.getFirst().first() > index) {
+            return true;
+        }
+        Optional<SegmentFile> later =
+                segments.stream().filter(segment -> segment.first() > index).findFirst();
+        if (later.isPresent()) {
+            checkpoints.discardBefore(later.get().first());
+            truncate();
+        } else {
+            rollSegment(requestEntry);
+        }
+        return false;
+    }
 
-/** Ratis closes a segment only when the next entry does not fit, so this lowers the limit until an entry has arrived. */
-private void rollSegment(Runnable requestEntry) {
- rolling = true;
- try {
-  resizeCache();
-  long next = division.get().getRaftLog().getNextIndex();
-  if (!awaitAppend(next)) { requestEntry.run(); var _ = awaitAppend(next); }
- } finally { rolling = false; resizeCache(); }
-}
+    /** Ratis closes a segment only when the next entry does not fit, so this lowers the limit until an entry has arrived. */
+    private void rollSegment(Runnable requestEntry) {
+        rolling = true;
+        try {
+            resizeCache();
+            long next = division.get().getRaftLog().getNextIndex();
+            if (!awaitAppend(next)) {
+                requestEntry.run();
+                var _ = awaitAppend(next);
+            }
+        } finally {
+            rolling = false;
+            resizeCache();
+        }
+    }
 
-private boolean awaitAppend(long nextIndex) {
- Deadline deadline = Deadline.in(settings.clock(), ROLL_WAIT_MILLIS);
- while (division.get().getRaftLog().getNextIndex() == nextIndex && !deadline.hasPassed()) { settings.clock().pause(ROLL_POLL_NANOS); }
- return !deadline.hasPassed();
-}
+    private boolean awaitAppend(long nextIndex) {
+        Deadline deadline = Deadline.in(settings.clock(), ROLL_WAIT_MILLIS);
+        while (division.get().getRaftLog().getNextIndex() == nextIndex && !deadline.hasPassed()) {
+            settings.clock().pause(ROLL_POLL_NANOS);
+        }
+        return !deadline.hasPassed();
+    }
 
-/** Starts {@link #truncate} in the background. Returns false if it is already running. */
+    /** Starts {@link #truncate} in the background. Returns false if it is already running. */
     public boolean startTruncation() {
         boolean starts = !events.isClosed() && truncating.compareAndSet(false, true);
         if (starts) {
@@ -169,7 +185,9 @@ private boolean awaitAppend(long nextIndex) {
     public synchronized void resizeCache() {
         long bytes = RaftLimits.cacheBytes();
         LogCacheSize.set(
-                division.get().getRaftLog(), bytes, rolling ? 1 : Math.min(settings.log().segmentBytes(), bytes / 2));
+                division.get().getRaftLog(),
+                bytes,
+                rolling ? 1 : Math.min(settings.log().segmentBytes(), bytes / 2));
     }
 
     private void truncateInBackground() {

@@ -66,8 +66,8 @@ public final class ClusterCommands {
                         services, ShardingSpecs.TRANSITION_FROM_DEDICATED_CONFIG_SERVER, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.TRANSITION_TO_DEDICATED_CONFIG_SERVER, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.MOVE_TENANT, Target.OTHER, true),
-new ForwardedCommand(services, ShardingSpecs.RELEASE_TENANT, Target.OTHER, true),
-new ForwardedCommand(services, ShardingSpecs.UNSHARD_COLLECTION, Target.COLLECTION, true),
+                new ForwardedCommand(services, ShardingSpecs.RELEASE_TENANT, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.UNSHARD_COLLECTION, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.UPDATE_ZONE_KEY_RANGE, Target.CHUNKS, true)));
         all.addAll(new RouterCommands(services, client, process, concerns, settings).all());
         all.addAll(new OnAllPrimaries(services).all());

@@ -94,7 +94,7 @@ final class RouterCommands {
                 AdminSpecs.GET_CLUSTER_PARAMETER.handle(this::showParameters),
                 AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
                 AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeSettings),
-AdminSpecs.CONFIGURE_TENANTS.handle(this::configureTenants),
+                AdminSpecs.CONFIGURE_TENANTS.handle(this::configureTenants),
                 ShardingSpecs.GET_SHARD_VERSION.handle(this::version),
                 ShardingSpecs.GET_DATABASE_VERSION.handle(
                         (fields, operation) -> databaseVersion(fields.ownString(), "dbVersion", operation)),
@@ -146,11 +146,12 @@ AdminSpecs.CONFIGURE_TENANTS.handle(this::configureTenants),
     }
 
     private BsonDocument configureTenants(Fields fields, Operation operation) {
- BsonDocument reply = changeSettings(fields, operation);
- settings.tellOthers(operation);
- return reply; }
+        BsonDocument reply = changeSettings(fields, operation);
+        settings.tellOthers(operation);
+        return reply;
+    }
 
-private BsonDocument blockWrites(Fields fields, Operation operation) {
+    private BsonDocument blockWrites(Fields fields, Operation operation) {
 
         BsonDocument reply = changeSettings(fields, operation);
         settings.publishWriteBlock(operation);

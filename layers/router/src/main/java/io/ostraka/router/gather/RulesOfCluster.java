@@ -1,12 +1,11 @@
 package io.ostraka.router.gather;
 
-import io.ostraka.command.tenant.TenantFields;
-import io.ostraka.core.operation.Tenant;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.command.spec.CrudSpecs;
+import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
@@ -15,6 +14,7 @@ import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
 import java.util.Optional;
@@ -235,7 +235,8 @@ public final class RulesOfCluster implements QueryRules {
         known().checkWrite(database);
     }
 
-
-@Override
-public TenantFields tenants() { return known().tenants(); }
+    @Override
+    public TenantFields tenants() {
+        return known().tenants();
+    }
 }

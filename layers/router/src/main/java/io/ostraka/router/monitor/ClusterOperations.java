@@ -1,6 +1,5 @@
 package io.ostraka.router.monitor;
 
-import io.ostraka.command.tenant.TenantUsage;
 import static io.ostraka.router.monitor.Replies.flag;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
@@ -12,6 +11,7 @@ import io.ostraka.command.diagnosis.ShellText;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.request.cluster.KeySamplesRequest;
+import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -41,7 +41,9 @@ final class ClusterOperations {
             "clusterResources",
             "clusterTraffic",
             "broadcastQueries",
-            "keyHeatMap", "tenantStats", TenantUsage.COMMAND,
+            "keyHeatMap",
+            "tenantStats",
+            TenantUsage.COMMAND,
             "listDirectShardClients",
             ResourceHistory.COMMAND,
             KeySamplesRequest.NAME);

@@ -1,17 +1,17 @@
 package io.ostraka.router.monitor;
 
+import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
-import org.bson.BsonDateTime;
-import org.bson.BsonDocument;
 import java.util.Collections;
-import org.bson.Document;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
-import org.jspecify.annotations.NullMarked;
 import java.util.Optional;
-import io.ostraka.core.placement.ShardId;
 import java.util.TreeSet;
+import org.bson.BsonDateTime;
+import org.bson.BsonDocument;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Combines the members' replies to {@code erasureStatus}.
@@ -21,23 +21,38 @@ import java.util.TreeSet;
 @NullMarked
 record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, boolean complete) {
     static ErasureStatus collect(ClusterProbe probe, String self) {
-        List<ClusterProcess> members = ClusterProcess.all(probe, self).stream().filter(process -> process.shard().isPresent()).toList();
-        List<Optional<BsonDocument>> replies = probe.parallel(members, each -> probe.call(each.host(), "admin", new Document("erasureStatus", 1)));
+        List<ClusterProcess> members = ClusterProcess.all(probe, self).stream()
+                .filter(process -> process.shard().isPresent())
+                .toList();
+        List<Optional<BsonDocument>> replies =
+                probe.parallel(members, each -> probe.call(each.host(), "admin", new Document("erasureStatus", 1)));
         Map<ShardId, Long> times = new HashMap<>();
         List<Document> holds = new ArrayList<>();
         for (int i = 0; i < members.size(); i++) {
             ClusterProcess member = members.get(i);
             BsonDocument reply = replies.get(i).orElseGet(BsonDocument::new);
-            times.merge(member.shard().orElseThrow(), reply.getDateTime("erasedBefore", new BsonDateTime(0)).getValue(), Math::min);
+            times.merge(
+                    member.shard().orElseThrow(),
+                    reply.getDateTime("erasedBefore", new BsonDateTime(0)).getValue(),
+                    Math::min);
             if (reply.isEmpty()) {
-                holds.add(hold(member.toDocument(), "absentMember", "The member did not reply: " + probe.failure(member.host())));
+                holds.add(hold(
+                        member.toDocument(),
+                        "absentMember",
+                        "The member did not reply: " + probe.failure(member.host())));
             }
-            Replies.list(reply, "heldBy").forEach(hold -> holds.add(hold(member.toDocument(), Replies.text(hold, "reason"), Replies.text(hold, "detail"))));
+            Replies.list(reply, "heldBy")
+                    .forEach(hold -> holds.add(
+                            hold(member.toDocument(), Replies.text(hold, "reason"), Replies.text(hold, "detail"))));
         }
         for (ShardId shard : new TreeSet<>(times.keySet())) {
-            if (members.stream().noneMatch(member -> member.primary() && member.shard().equals(Optional.of(shard)))) {
+            if (members.stream()
+                    .noneMatch(member -> member.primary() && member.shard().equals(Optional.of(shard)))) {
                 times.put(shard, 0L);
-                holds.add(hold(new Document("shard", shard.name()), "noPrimary", "Without a primary, the list of members is not certain."));
+                holds.add(hold(
+                        new Document("shard", shard.name()),
+                        "noPrimary",
+                        "Without a primary, the list of members is not certain."));
             }
         }
         List<Document> ofHosts = times.getOrDefault(ShardId.CONFIG, 0L) > 0 ? holdsOfHosts(probe) : List.of();
@@ -53,7 +68,11 @@ record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, bool
         for (BsonDocument host : Replies.list(probe.runOnConfig("admin", new Document("listHosts", 1)), "hosts")) {
             Document name = new Document("host", Replies.text(host, "host"));
             if (Replies.text(host, "state").equals("away")) {
-                holds.add(hold(name, "absentHost", "The host may have the files of former members. Start it, or run removeHost and wipe its disk."));
+                holds.add(
+                        hold(
+                                name,
+                                "absentHost",
+                                "The host may have the files of former members. Start it, or run removeHost and wipe its disk."));
             } else if (!host.getArray("keptData").isEmpty()) {
                 holds.add(hold(name, "keptData", "The host keeps the files of a former member. See listHosts."));
             }
@@ -77,7 +96,8 @@ record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, bool
     Document withoutErasedHistory(BsonDocument violations) {
         List<BsonDocument> left = Replies.list(violations, "violations").stream()
                 .filter(each -> !each.isDateTime("leftAt")
-                        || erasedBefore.getOrDefault(new ShardId(Replies.text(each, "shard")), 0L) <= each.getDateTime("leftAt").getValue())
+                        || erasedBefore.getOrDefault(new ShardId(Replies.text(each, "shard")), 0L)
+                                <= each.getDateTime("leftAt").getValue())
                 .toList();
         return new Document("violations", left).append("missingShards", violations.get("missingShards"));
     }

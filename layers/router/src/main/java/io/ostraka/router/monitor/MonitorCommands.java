@@ -1,7 +1,5 @@
 package io.ostraka.router.monitor;
 
-import io.ostraka.command.spec.ShardingSpecs;
-import io.ostraka.command.dispatch.QueryRules;
 import static io.ostraka.router.monitor.Replies.adminCommand;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
@@ -11,7 +9,9 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.spec.DiagnosticSpecs;
+import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
@@ -55,13 +55,17 @@ public final class MonitorCommands {
     private final String host;
     private final TrafficRecorder traffic;
     private final KeyRemedies remedies;
-private final Supplier<Dispatcher> dispatcher;
-private final QueryRules rules;
+    private final Supplier<Dispatcher> dispatcher;
+    private final QueryRules rules;
 
     public MonitorCommands(
-            ClusterServices services, ClusterClient client, String host, Supplier<Dispatcher> dispatcher, QueryRules rules) {
-this.dispatcher = dispatcher;
-this.rules = rules;
+            ClusterServices services,
+            ClusterClient client,
+            String host,
+            Supplier<Dispatcher> dispatcher,
+            QueryRules rules) {
+        this.dispatcher = dispatcher;
+        this.rules = rules;
         traffic = new TrafficRecorder(services.clock());
         remedies = new KeyRemedies(dispatcher, services.clock());
         this.services = services;
@@ -110,10 +114,23 @@ this.rules = rules;
                 command(
                         DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMap.Request::parse),
                         (request, probe) -> new HeatMap(probe, probe.table(request.namespace()), request).build()),
-                command(DiagnosticSpecs.ERASURE_STATUS.withParser(Fields::own), (_, probe) -> ErasureStatus.collect(probe, host).toDocument()),
-command(DiagnosticSpecs.ZONE_VIOLATIONS.withParser(Fields::own), (_, probe) -> ErasureStatus.collect(probe, host).withoutErasedHistory(services.config().ask(new BsonDocument(ShardingSpecs.ZONE_VIOLATIONS_ON_CONFIG, new BsonInt64(1)), probe.operation))),
-command(DiagnosticSpecs.TENANT_STATS.withParser(TenantStats.Request::parse), (request, probe) -> new TenantStats(probe, dispatcher.get()).build(request, rules.tenants(), host)),
-command(DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
+                command(
+                        DiagnosticSpecs.ERASURE_STATUS.withParser(Fields::own),
+                        (_, probe) -> ErasureStatus.collect(probe, host).toDocument()),
+                command(
+                        DiagnosticSpecs.ZONE_VIOLATIONS.withParser(Fields::own),
+                        (_, probe) -> ErasureStatus.collect(probe, host)
+                                .withoutErasedHistory(services.config()
+                                        .ask(
+                                                new BsonDocument(
+                                                        ShardingSpecs.ZONE_VIOLATIONS_ON_CONFIG, new BsonInt64(1)),
+                                                probe.operation))),
+                command(
+                        DiagnosticSpecs.TENANT_STATS.withParser(TenantStats.Request::parse),
+                        (request, probe) ->
+                                new TenantStats(probe, dispatcher.get()).build(request, rules.tenants(), host)),
+                command(
+                        DiagnosticSpecs.BROADCAST_QUERIES.withParser(fields -> fields.bool("local", false)),
                         this::broadcasts));
     }
 

@@ -1,30 +1,30 @@
 package io.ostraka.router.monitor;
 
-import java.util.ArrayList;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import io.ostraka.core.error.CommandException;
-import java.util.Comparator;
 import io.ostraka.command.dispatch.Dispatcher;
-import org.bson.Document;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.command.dispatch.Fields;
-import java.util.HashMap;
-import java.util.HashSet;
-import java.util.stream.IntStream;
-import java.util.List;
 import io.ostraka.command.dispatch.LocalConnection;
-import java.util.Map;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.operation.Operation;
-import java.util.Optional;
-import io.ostraka.core.operation.Permit;
-import io.ostraka.core.bson.RawCursor;
-import java.util.Set;
-import io.ostraka.core.operation.Tenant;
 import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.command.tenant.TenantUsage;
+import io.ostraka.core.bson.RawCursor;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
+import io.ostraka.core.operation.Tenant;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Map;
+import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
+import java.util.stream.IntStream;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
 
 /** Implements {@code tenantStats}: the tenants that use the most time, operations and space. */
 @NullMarked
@@ -48,7 +48,8 @@ final class TenantStats {
                 throw ErrorCode.BAD_VALUE.because("tenantStats: limit must be from 1 to %d, not %d", MAX_LIMIT, limit);
             }
             return new Request(
-                    fields.own() instanceof BsonString name ? Optional.of(name.getValue()) : Optional.empty(), (int) limit);
+                    fields.own() instanceof BsonString name ? Optional.of(name.getValue()) : Optional.empty(),
+                    (int) limit);
         }
     }
 
@@ -68,7 +69,8 @@ final class TenantStats {
         List<ClusterProcess> processes = fields.isEmpty() ? List.of() : ClusterProcess.all(probe, self);
         List<Optional<BsonDocument>> replies = probe.parallel(
                 processes,
-                each -> probe.call(each.host(), "admin", new Document(TenantUsage.COMMAND, List.copyOf(fields.keySet()))));
+                each -> probe.call(
+                        each.host(), "admin", new Document(TenantUsage.COMMAND, List.copyOf(fields.keySet()))));
         List<String> missingMembers = IntStream.range(0, processes.size())
                 .filter(i -> replies.get(i).isEmpty())
                 .mapToObj(i -> processes.get(i).host())
@@ -83,7 +85,8 @@ final class TenantStats {
         Set<Tenant> listed = usage.largest(request.limit());
         listed.addAll(largestBySpace(request.limit()));
         List<Document> tenants = listed.stream()
-                .sorted(Comparator.comparingLong((Tenant tenant) -> usage.of(tenant).nanos())
+                .sorted(Comparator.comparingLong(
+                                (Tenant tenant) -> usage.of(tenant).nanos())
                         .thenComparingDouble(tenant -> bytes.getOrDefault(tenant, 0.0))
                         .reversed())
                 .map(tenant -> describe(tenant, usage, !missingMembers.isEmpty()))
@@ -103,13 +106,15 @@ final class TenantStats {
         }
         String database = request.database().get();
         if (!permit.mayRead(database)) {
-            throw ErrorCode.UNAUTHORIZED.because("not authorized to list the tenants of '%s', which needs find on that database", database);
+            throw ErrorCode.UNAUTHORIZED.because(
+                    "not authorized to list the tenants of '%s', which needs find on that database", database);
         }
         return Map.of(database, configured.require(database));
     }
 
     private Document describe(Tenant tenant, TenantUsage.Report usage, boolean partial) {
-        List<String> estimated = new ArrayList<>(usage.estimated() || partial ? List.of("operations", "micros") : List.of());
+        List<String> estimated =
+                new ArrayList<>(usage.estimated() || partial ? List.of("operations", "micros") : List.of());
         if (sampledDatabases.contains(tenant.database())) {
             estimated.add("bytes");
         }
@@ -135,12 +140,14 @@ final class TenantStats {
         attempt(
                 database,
                 database,
-                () -> asUser.scan(database, limited(new Document("listCollections", 1).append("nameOnly", true)), each -> {
-                    if (!Replies.text(each, "type").equals("view") && !Replies.text(each, "name").startsWith("system.")) {
-                        collections.add(Replies.text(each, "name"));
-                    }
-                    return true;
-                }));
+                () -> asUser.scan(
+                        database, limited(new Document("listCollections", 1).append("nameOnly", true)), each -> {
+                            if (!Replies.text(each, "type").equals("view")
+                                    && !Replies.text(each, "name").startsWith("system.")) {
+                                collections.add(Replies.text(each, "name"));
+                            }
+                            return true;
+                        }));
         int sample = Math.clamp(SAMPLE / Math.max(1, collections.size()), MIN_SAMPLE, MAX_SAMPLE);
         for (String collection : collections) {
             attempt(database, database + "." + collection, () -> measure(database, collection, field, sample));

@@ -90,7 +90,7 @@ public final class RequestPermit implements Permit {
     }
 
     @Override
-public boolean mayRead(String database) {
+    public boolean mayRead(String database) {
         return held.allows("find", Resource.ofDatabase(database));
     }
 

@@ -168,8 +168,12 @@ public final class BalancerPolicy {
             String cause = switch (reason) {
                 case DRAINING -> from + " is draining";
                 case ZONE ->
-                    from + collection.zoneOf(chunk.range()).map(zone -> " is not in the zone '" + zone + "'").orElse(" is dedicated to a tenant");
-default -> "Data sizes differ by more than the chunk size";
+                    from
+                            + collection
+                                    .zoneOf(chunk.range())
+                                    .map(zone -> " is not in the zone '" + zone + "'")
+                                    .orElse(" is dedicated to a tenant");
+                default -> "Data sizes differ by more than the chunk size";
             };
             return new Move(
                     collection,

@@ -33,7 +33,8 @@ public record ClusterState(List<Shard> shards, List<Collection> collections, Lis
      * @param maxMigrations how many ranges it can donate or receive at once
      * @param dedicated whether it takes only the chunks of its zone
      */
-    public record Shard(ShardId id, boolean draining, Set<String> zones, long freeBytes, int maxMigrations, boolean dedicated) {
+    public record Shard(
+            ShardId id, boolean draining, Set<String> zones, long freeBytes, int maxMigrations, boolean dedicated) {
         public Shard {
             zones = Set.copyOf(zones);
         }

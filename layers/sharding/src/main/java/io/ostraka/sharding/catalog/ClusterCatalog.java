@@ -1,7 +1,6 @@
 package io.ostraka.sharding.catalog;
 
 import static io.ostraka.core.error.ErrorCode.DATABASE_DIFFER_CASE;
-import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_EXISTS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 import static io.ostraka.core.error.ErrorCode.SHARD_NOT_FOUND;
@@ -161,8 +160,8 @@ public final class ClusterCatalog {
     public ShardRow taker(ShardId id) {
         ShardRow shard = shard(id);
         shard.checkNotDraining();
-shard.checkNotDedicated();
-return shard;
+        shard.checkNotDedicated();
+        return shard;
     }
 
     public Optional<DatabaseRow> database(String name) {

@@ -1,9 +1,9 @@
 package io.ostraka.sharding.catalog;
 
-import java.util.ArrayList;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -50,10 +50,16 @@ public final class GlobalIndexCatalog {
                         .document();
             }
             CollectionPlacement placement = catalog.require(namespace);
-            List<CatalogStore.Change> changes = new ArrayList<>(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next)));
-for (StoredGlobalIndex index : indexes) {
-  if (row.globalIndexes().stream().anyMatch(former -> former.entries().equals(index.entries()) && !former.zone().equals(index.zone()))) { index.zoneRange().ifPresent(changes::add); } }
-catalog.store().commit(changes);
+            List<CatalogStore.Change> changes =
+                    new ArrayList<>(List.of(new CatalogStore.Change.Put(ClusterCatalog.COLLECTIONS, next)));
+            for (StoredGlobalIndex index : indexes) {
+                if (row.globalIndexes().stream()
+                        .anyMatch(former -> former.entries().equals(index.entries())
+                                && !former.zone().equals(index.zone()))) {
+                    index.zoneRange().ifPresent(changes::add);
+                }
+            }
+            catalog.store().commit(changes);
             if (publishes) {
                 catalog.remember(placement.with(CollectionRow.of(next)));
             }

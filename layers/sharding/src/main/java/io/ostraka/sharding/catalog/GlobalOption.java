@@ -1,10 +1,10 @@
 package io.ostraka.sharding.catalog;
 
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.placement.Namespace;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.value.Values;
 import java.util.List;
@@ -55,18 +55,23 @@ public record GlobalOption(Optional<String> zone) {
     }
 
     /** Throws if the collection cannot have a new index with this option. */
-public void check(ClusterCatalog catalog, Namespace collection) {
- if (zone.isEmpty() && ZoneGuard.isZoned(catalog, collection)) { throw zoneRequired(collection); }
- var _ = eligibleShards(catalog); }
+    public void check(ClusterCatalog catalog, Namespace collection) {
+        if (zone.isEmpty() && ZoneGuard.isZoned(catalog, collection)) {
+            throw zoneRequired(collection);
+        }
+        var _ = eligibleShards(catalog);
+    }
 
-public static CommandException zoneRequired(Namespace collection) {
- return ErrorCode.INVALID_OPTIONS.because("'%s' has zones, and a global index would store its values on every shard. Give global or globalUniqueIndexes the value {zone: \"NAME\"}.", collection); }
+    public static CommandException zoneRequired(Namespace collection) {
+        return ErrorCode.INVALID_OPTIONS.because(
+                "'%s' has zones, and a global index would store its values on every shard. Give global or globalUniqueIndexes the value {zone: \"NAME\"}.",
+                collection);
+    }
 
-/** Returns the shards that may hold entries. Throws if the cluster cannot have such an index. */
+    /** Returns the shards that may hold entries. Throws if the cluster cannot have such an index. */
     public List<ShardId> eligibleShards(ClusterCatalog catalog) {
         List<ShardId> shards = catalog.shards().stream()
-                .filter(shard ->
-                        shard.takes(zone) && !shard.isDedicated())
+                .filter(shard -> shard.takes(zone) && !shard.isDedicated())
                 .map(ShardRow::id)
                 .toList();
         if (shards.isEmpty()) {

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.catalog;
 
-import io.ostraka.sharding.balancer.Zone;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS;
 import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
@@ -13,6 +12,7 @@ import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.balancer.Zone;
 import io.ostraka.sharding.catalog.MovePlan.Decision;
 import io.ostraka.sharding.lock.LockRequest;
 import io.ostraka.sharding.lock.LockTable;
@@ -198,8 +198,10 @@ public final class MovePlans {
         }
         if (!from.equals(to)) {
             catalog.collection(namespace).ifPresent(MovePlans::checkEnabled);
-// A group's members must be able to gather on one shard before they can move into their zone.
-if (ColocationGroup.of(catalog, namespace).isEmpty()) { ZoneGuard.check(catalog, placement.row(), range, recipient); }
+            // A group's members must be able to gather on one shard before they can move into their zone.
+            if (ColocationGroup.of(catalog, namespace).isEmpty()) {
+                ZoneGuard.check(catalog, placement.row(), range, recipient);
+            }
             if (collection.isUnsplittable() && !range.covers(chunks.getFirst().range())) {
                 throw ErrorCode.NAMESPACE_NOT_SHARDED.because(
                         "Cannot move a part of '%s': it is not sharded. Use moveCollection.", namespace);
@@ -304,13 +306,20 @@ if (ColocationGroup.of(catalog, namespace).isEmpty()) { ZoneGuard.check(catalog,
         BsonDocument log = plan.brief();
         log.putAll(details);
         List<CatalogStore.Change> changes = new ArrayList<>(List.of(
-  new CatalogStore.Change.Put(PLANS, plan.decided(Decision.COMMITTED).toBson()),
-  catalog.changelogEntry("moveChunk.commit", plan.namespace().toString(), log)));
-changes.addAll(ZoneDepartures.of(catalog, plan.namespace(), ZoneGuard.zonesOf(catalog, placement.row()).stream().filter(zone -> zone.range().overlaps(range)).map(Zone::name), plan.from()));
-catalog.replace(placement, removed, added, changes);
-}
+                new CatalogStore.Change.Put(
+                        PLANS, plan.decided(Decision.COMMITTED).toBson()),
+                catalog.changelogEntry("moveChunk.commit", plan.namespace().toString(), log)));
+        changes.addAll(ZoneDepartures.of(
+                catalog,
+                plan.namespace(),
+                ZoneGuard.zonesOf(catalog, placement.row()).stream()
+                        .filter(zone -> zone.range().overlaps(range))
+                        .map(Zone::name),
+                plan.from()));
+        catalog.replace(placement, removed, added, changes);
+    }
 
-/**
+    /**
      * Aborts a plan unless it is already decided.
      *
      * @return the stored decision; aborted for a missing plan, because a committed one is kept until its donor has finished

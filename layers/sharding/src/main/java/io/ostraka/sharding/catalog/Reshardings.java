@@ -223,9 +223,17 @@ public final class Reshardings {
             }
             changes.add(catalog.history().of(plan.namespace(), plan.newUuid(), plan.recipients()));
             plan.zones().forEach(zone -> changes.add(new CatalogStore.Change.Put("tags", zone)));
-// Under another key, any donor may have held documents of any zone.
-if (!plan.key().pattern().equals(old.row().key().pattern())) {
-old.table().shards().forEach(donor -> changes.addAll(ZoneDepartures.of(catalog, plan.namespace(), plan.zones().stream().map(zone -> zone.getString("tag").getValue()), donor))); }
+            // Under another key, any donor may have held documents of any zone.
+            if (!plan.key().pattern().equals(old.row().key().pattern())) {
+                old.table()
+                        .shards()
+                        .forEach(donor -> changes.addAll(ZoneDepartures.of(
+                                catalog,
+                                plan.namespace(),
+                                plan.zones().stream()
+                                        .map(zone -> zone.getString("tag").getValue()),
+                                donor)));
+            }
             changes.add(catalog.changelogEntry(
                     plan.purpose().word() + ".end",
                     plan.namespace().toString(),

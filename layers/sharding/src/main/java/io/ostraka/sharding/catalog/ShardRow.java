@@ -30,7 +30,7 @@ import org.bson.types.ObjectId;
 public record ShardRow(ShardId id, String set, List<String> hosts, boolean draining, BsonDocument document) {
     private static final String DEDICATED_TO = "dedicatedTo";
 
-public static ShardRow create(ShardId id, String set, List<String> hosts, BsonTimestamp topologyTime) {
+    public static ShardRow create(ShardId id, String set, List<String> hosts, BsonTimestamp topologyTime) {
         return of(new BsonDocument("_id", new BsonString(id.name()))
                 .append("host", new BsonString(set + "/" + String.join(",", hosts)))
                 .append("state", new BsonInt32(1))
@@ -80,45 +80,74 @@ public static ShardRow create(ShardId id, String set, List<String> hosts, BsonTi
     }
 
     /** Returns the zones whose data it takes. For a dedicated shard, that is only its tenant's zone. */
-public Set<String> zones() { return dedicatedZone().map(Set::of).orElseGet(this::tags); }
+    public Set<String> zones() {
+        return dedicatedZone().map(Set::of).orElseGet(this::tags);
+    }
 
-/** Returns all zones that it was added to. */
-public Set<String> tags() {
- Set<String> zones = new TreeSet<>();
- document.getArray("tags", new BsonArray()).forEach(tag -> zones.add(tag.asString().getValue()));
- return zones; }
+    /** Returns all zones that it was added to. */
+    public Set<String> tags() {
+        Set<String> zones = new TreeSet<>();
+        document.getArray("tags", new BsonArray())
+                .forEach(tag -> zones.add(tag.asString().getValue()));
+        return zones;
+    }
 
-/** Whether it may receive the data of a zone, or data that has none. */
-public boolean takes(Optional<String> zone) { return !draining && zone.map(zones()::contains).orElse(!isDedicated()); }
+    /** Whether it may receive the data of a zone, or data that has none. */
+    public boolean takes(Optional<String> zone) {
+        return !draining && zone.map(zones()::contains).orElse(!isDedicated());
+    }
 
-public Optional<String> dedicatedZone() { return isDedicated() ? Optional.of(document.getDocument(DEDICATED_TO).getString("zone").getValue()) : Optional.empty(); }
+    public Optional<String> dedicatedZone() {
+        return isDedicated()
+                ? Optional.of(
+                        document.getDocument(DEDICATED_TO).getString("zone").getValue())
+                : Optional.empty();
+    }
 
-public boolean isDedicated() { return document.containsKey(DEDICATED_TO); }
+    public boolean isDedicated() {
+        return document.containsKey(DEDICATED_TO);
+    }
 
-public boolean isDedicatedTo(Tenant tenant) { return isDedicated() && Tenant.parse(document.getDocument(DEDICATED_TO)).equals(tenant); }
+    public boolean isDedicatedTo(Tenant tenant) {
+        return isDedicated() && Tenant.parse(document.getDocument(DEDICATED_TO)).equals(tenant);
+    }
 
-public ShardRow dedicatedTo(Tenant tenant, String zone) {
- Set<String> tags = tags();
- tags.add(zone);
- return of(withTags(tags).append(DEDICATED_TO, tenant.toBson().append("zone", new BsonString(zone)))); }
+    public ShardRow dedicatedTo(Tenant tenant, String zone) {
+        Set<String> tags = tags();
+        tags.add(zone);
+        return of(withTags(tags).append(DEDICATED_TO, tenant.toBson().append("zone", new BsonString(zone))));
+    }
 
-/** Returns this shard without its dedication. */
-public ShardRow released() {
- Set<String> tags = tags();
- dedicatedZone().ifPresent(tags::remove);
- BsonDocument row = withTags(tags);
- row.remove(DEDICATED_TO);
- return of(row); }
+    /** Returns this shard without its dedication. */
+    public ShardRow released() {
+        Set<String> tags = tags();
+        dedicatedZone().ifPresent(tags::remove);
+        BsonDocument row = withTags(tags);
+        row.remove(DEDICATED_TO);
+        return of(row);
+    }
 
-private BsonDocument withTags(Set<String> tags) { return document.clone().append("tags", new BsonArray(tags.stream().map(BsonString::new).toList())); }
+    private BsonDocument withTags(Set<String> tags) {
+        return document.clone()
+                .append("tags", new BsonArray(tags.stream().map(BsonString::new).toList()));
+    }
 
-public void checkNotDedicated() {
- if (isDedicated()) { throw ErrorCode.ILLEGAL_OPERATION.because("Shard '%s' is dedicated to one tenant. Choose another shard, or run releaseTenant.", id); } }
+    public void checkNotDedicated() {
+        if (isDedicated()) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Shard '%s' is dedicated to one tenant. Choose another shard, or run releaseTenant.", id);
+        }
+    }
 
-public void checkNotDraining() {
- if (draining) { throw ErrorCode.ILLEGAL_OPERATION.because("Shard '%s' is draining and cannot receive data. Choose another shard, or run stopShardDraining.", id); } }
+    public void checkNotDraining() {
+        if (draining) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Shard '%s' is draining and cannot receive data. Choose another shard, or run stopShardDraining.",
+                    id);
+        }
+    }
 
-/** The same shard, to be emptied or not any more. */
+    /** The same shard, to be emptied or not any more. */
     public ShardRow draining(boolean is) {
         BsonDocument row = document.clone();
         if (is) {

@@ -1,7 +1,5 @@
 package io.ostraka.sharding.catalog;
 
-import org.bson.BsonMaxKey;
-import org.bson.BsonMinKey;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.GlobalIndex;
@@ -21,6 +19,8 @@ import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
@@ -221,11 +221,18 @@ public record StoredGlobalIndex(BsonDocument document) {
     }
 
     /** Returns the change that assigns all entries to the zone, if there is one. */
-public Optional<CatalogStore.Change> zoneRange() {
- BsonString name = new BsonString(entries().toString());
- return zone().map(zone -> new CatalogStore.Change.Put("tags", new BsonDocument("_id", name).append("ns", name).append("min", new BsonDocument("_id", new BsonMinKey())).append("max", new BsonDocument("_id", new BsonMaxKey())).append("tag", new BsonString(zone)))); }
+    public Optional<CatalogStore.Change> zoneRange() {
+        BsonString name = new BsonString(entries().toString());
+        return zone().map(zone -> new CatalogStore.Change.Put(
+                "tags",
+                new BsonDocument("_id", name)
+                        .append("ns", name)
+                        .append("min", new BsonDocument("_id", new BsonMinKey()))
+                        .append("max", new BsonDocument("_id", new BsonMaxKey()))
+                        .append("tag", new BsonString(zone))));
+    }
 
-public boolean has(String flag) {
+    public boolean has(String flag) {
         return document.getBoolean(flag, BsonBoolean.FALSE).getValue();
     }
 

@@ -1,14 +1,14 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import java.util.List;
+import java.util.Set;
+import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
-import java.util.List;
-import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
-import java.util.Set;
-import io.ostraka.core.placement.ShardId;
-import java.util.stream.Stream;
 
 /**
  * Records in {@code config.zoneDepartures} when zoned data last left a shard outside its zone. That shard's history, oplog and files
@@ -21,16 +21,21 @@ public final class ZoneDepartures {
     private ZoneDepartures() {}
 
     /** Returns the changes for data of these zones that is leaving a shard now. */
-    static List<CatalogStore.Change> of(ClusterCatalog catalog, Namespace namespace, Stream<String> zones, ShardId from) {
+    static List<CatalogStore.Change> of(
+            ClusterCatalog catalog, Namespace namespace, Stream<String> zones, ShardId from) {
         Set<String> allowed = catalog.shard(from).tags();
         return zones.distinct()
                 .filter(zone -> !allowed.contains(zone))
                 .<CatalogStore.Change>map(zone -> new CatalogStore.Change.Put(
                         COLLECTION,
-                        new BsonDocument("_id", new BsonDocument("ns", new BsonString(namespace.toString()))
-                                        .append("zone", new BsonString(zone))
-                                        .append("shard", new BsonString(from.name())))
-                                .append("leftAt", new BsonDateTime(catalog.clock().wallMillis()))))
+                        new BsonDocument(
+                                        "_id",
+                                        new BsonDocument("ns", new BsonString(namespace.toString()))
+                                                .append("zone", new BsonString(zone))
+                                                .append("shard", new BsonString(from.name())))
+                                .append(
+                                        "leftAt",
+                                        new BsonDateTime(catalog.clock().wallMillis()))))
                 .toList();
     }
 }

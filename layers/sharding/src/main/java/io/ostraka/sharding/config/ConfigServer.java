@@ -1,7 +1,5 @@
 package io.ostraka.sharding.config;
 
-import io.ostraka.sharding.config.zones.ZoneViolations;
-import io.ostraka.sharding.config.zones.TenantCommands;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.bson.RawDocument;
@@ -69,7 +67,9 @@ import io.ostraka.sharding.config.shards.DrainCommands;
 import io.ostraka.sharding.config.shards.RejoinCheck;
 import io.ostraka.sharding.config.shards.ShardCommands;
 import io.ostraka.sharding.config.shards.ShardDrainer;
+import io.ostraka.sharding.config.zones.TenantCommands;
 import io.ostraka.sharding.config.zones.ZoneCommands;
+import io.ostraka.sharding.config.zones.ZoneViolations;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.DatabaseSteps;
@@ -374,8 +374,8 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new BalancerCommands(services, balancer, moves, loads, blockers).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
-all.add(new ZoneViolations(services).command());
-all.addAll(new TenantCommands(services, zones, balancer::wake).all());
+        all.add(new ZoneViolations(services).command());
+        all.addAll(new TenantCommands(services, zones, balancer::wake).all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
         GlobalUniqueIndexes uniqueIndexes = new GlobalUniqueIndexes(services, globalIndexes);

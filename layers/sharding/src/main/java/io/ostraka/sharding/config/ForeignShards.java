@@ -49,7 +49,10 @@ final class ForeignShards {
                     return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
                             .append(
                                     ClusterParameters.SNAPSHOT_HISTORY,
-                                    services.settings().snapshotHistory()).append(ClusterParameters.DELETED_DATA_RETENTION, services.settings().deletedDataRetention())
+                                    services.settings().snapshotHistory())
+                            .append(
+                                    ClusterParameters.DELETED_DATA_RETENTION,
+                                    services.settings().deletedDataRetention())
                             .append(
                                     ClusterParameters.DIRECT_SHARD_ACCESS,
                                     ClusterParameters.directShardAccess(

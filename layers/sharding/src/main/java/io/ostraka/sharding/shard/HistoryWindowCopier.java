@@ -1,14 +1,14 @@
 package io.ostraka.sharding.shard;
 
-import io.ostraka.command.admin.ClusterParameters;
-import java.util.stream.Stream;
 import static io.ostraka.command.admin.ClusterParameters.SNAPSHOT_HISTORY;
 
+import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.node.member.StoredRules;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
 import io.ostraka.sharding.protocol.MembershipRequests.ConfirmRequest;
+import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -29,11 +29,17 @@ public record HistoryWindowCopier(ConfigLink config, StoredRules rules) implemen
         var _ = config.call(new ConfirmRequest().toBson(), operation.deadline());
         BsonDocument confirmed = config.call(request.toBson(), operation.deadline());
         BsonDocument changed = differences(confirmed);
-if (!changed.isEmpty()) { rules.copyParameter(changed, operation); } }
+        if (!changed.isEmpty()) {
+            rules.copyParameter(changed, operation);
+        }
+    }
 
-private BsonDocument differences(BsonDocument reply) {
- BsonDocument changed = new BsonDocument();
- Stream.of(SNAPSHOT_HISTORY, ClusterParameters.DELETED_DATA_RETENTION).filter(name -> reply.containsKey(name) && !reply.get(name).equals(rules.all().parameters().value(name))).forEach(name -> changed.put(name, reply.get(name)));
- return changed; 
+    private BsonDocument differences(BsonDocument reply) {
+        BsonDocument changed = new BsonDocument();
+        Stream.of(SNAPSHOT_HISTORY, ClusterParameters.DELETED_DATA_RETENTION)
+                .filter(name -> reply.containsKey(name)
+                        && !reply.get(name).equals(rules.all().parameters().value(name)))
+                .forEach(name -> changed.put(name, reply.get(name)));
+        return changed;
     }
 }

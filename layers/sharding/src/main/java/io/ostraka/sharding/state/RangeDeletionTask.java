@@ -20,9 +20,14 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public record RangeDeletionTask(
-        MigratedRange migration, Optional<BsonDocument> bounds, long notBeforeMillis, Optional<Retention> retention, long startTime) implements StateDocument {
+        MigratedRange migration,
+        Optional<BsonDocument> bounds,
+        long notBeforeMillis,
+        Optional<Retention> retention,
+        long startTime)
+        implements StateDocument {
     private static final String HISTORY_START = "notBeforeHistoryStart";
-private static final String START_TIME = "migrationStart";
+    private static final String START_TIME = "migrationStart";
 
     /** The documents that a donor keeps until its snapshot history starts at {@code historyStart} or later. */
     public record Retention(DocumentSum documents, long historyStart) {}
@@ -39,18 +44,22 @@ private static final String START_TIME = "migrationStart";
                 schedule.historyStart().isPresent()
                         ? Optional.of(new Retention(
                                 donor.documents(), schedule.historyStart().getAsLong()))
-                        : Optional.empty(), donor.startTime()); }
+                        : Optional.empty(),
+                donor.startTime());
+    }
 
-public static RangeDeletionTask parse(BsonDocument stored) {
+    public static RangeDeletionTask parse(BsonDocument stored) {
         return new RangeDeletionTask(
                 MigratedRange.parse(stored),
                 Optional.ofNullable(stored.getDocument("range", null)),
                 stored.getDateTime("notBefore").getValue(),
                 stored.get(HISTORY_START) instanceof BsonTimestamp start
                         ? Optional.of(new Retention(DocumentSum.in(stored), start.getValue()))
-                        : Optional.empty(), stored.getTimestamp(START_TIME, new BsonTimestamp()).getValue()); }
+                        : Optional.empty(),
+                stored.getTimestamp(START_TIME, new BsonTimestamp()).getValue());
+    }
 
-/** Repeats the collection's name and UUID in the fields that MongoDB's tools read. */
+    /** Repeats the collection's name and UUID in the fields that MongoDB's tools read. */
     @Override
     public BsonDocument toBson() {
         BsonDocument stored = migration.toBson();
@@ -60,8 +69,11 @@ public static RangeDeletionTask parse(BsonDocument stored) {
                 .append("notBefore", new BsonDateTime(notBeforeMillis));
         retention.ifPresent(
                 kept -> kept.documents().putInto(stored).append(HISTORY_START, new BsonTimestamp(kept.historyStart())));
-        if (startTime != 0) { stored.append(START_TIME, new BsonTimestamp(startTime)); }
-return stored; }
+        if (startTime != 0) {
+            stored.append(START_TIME, new BsonTimestamp(startTime));
+        }
+        return stored;
+    }
 
     @Override
     public UUID id() {

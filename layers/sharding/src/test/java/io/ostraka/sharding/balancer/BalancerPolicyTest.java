@@ -44,7 +44,9 @@ class BalancerPolicyTest {
                     new ShardId("s" + i),
                     i == 0 && random.nextBoolean(),
                     Set.of(),
-                    Long.MAX_VALUE, 1 + random.nextInt(4), false));
+                    Long.MAX_VALUE,
+                    1 + random.nextInt(4),
+                    false));
         }
         List<Chunk> chunks = new ArrayList<>();
         byte[] from = KEY.lowest();

@@ -84,7 +84,11 @@ class StateDocumentTest {
         String common = "nss: 'd.c', collectionUuid: " + COLLECTION + ", notBefore: {$date: 9}";
         assertStoredAs(
                 RangeDeletionTask.ofDonor(DONOR, new RangeDeletionTask.Schedule(9, OptionalLong.empty())),
-                RangeDeletionTask::parse, SUBJECT, BOUNDS, common, "migrationStart: Timestamp(0, 7)");
+                RangeDeletionTask::parse,
+                SUBJECT,
+                BOUNDS,
+                common,
+                "migrationStart: Timestamp(0, 7)");
         RangeDeletionTask retained = RangeDeletionTask.ofDonor(
                 DONOR.withDocuments(SUM), new RangeDeletionTask.Schedule(9, OptionalLong.of(6)));
         assertStoredAs(

@@ -260,8 +260,13 @@ public final class ClusterClient implements AutoCloseable {
                             .shapeHash()
                             .ifPresent(hash -> envelope.put(ClusterProtocol.SHAPE_HASH, hash)
                                     .put(ClusterProtocol.OPERATION_ID, operation.id()));
-                    operation.examined().tenant().ifPresent(tenant -> envelope.openDocument(ClusterProtocol.TENANT).put(tenant.database(), tenant.value()).close());
-queryTime.ifPresent(fixed -> fixed.putInto(envelope));
+                    operation
+                            .examined()
+                            .tenant()
+                            .ifPresent(tenant -> envelope.openDocument(ClusterProtocol.TENANT)
+                                    .put(tenant.database(), tenant.value())
+                                    .close());
+                    queryTime.ifPresent(fixed -> fixed.putInto(envelope));
                     operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
                     operation
                             .writes()

@@ -56,8 +56,8 @@ public final class ClusterProtocol {
     /** The envelope field with the {@code queryShapeHash} of the client's query. */
     public static final String SHAPE_HASH = "shape";
 
-/** The tenant that the client's request names. */
-public static final String TENANT = "tenant";
+    /** The tenant that the client's request names. */
+    public static final String TENANT = "tenant";
 
     /** The router's ID of the operation, beside {@link #SHAPE_HASH}. A join sends many queries for one operation. */
     public static final String OPERATION_ID = "opid";

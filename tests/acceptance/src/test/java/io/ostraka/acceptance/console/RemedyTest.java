@@ -226,26 +226,33 @@ class RemedyTest {
     }
 
     @Test
-void anOverloadOfOneTenantIsRejectedOnlyForThatTenant() throws Exception {
- console.admin.run("{configureTenants: 'd', field: 'tenant'}");
- innocent.updateMany(new Document(), List.of(Document.parse("{$set: {tenant: {$cond: [{$lt: ['$n', 50]}, 'small', 'large']}}}")));
- try (Bystander reader = new Bystander(() -> guilty.find(costly(1).append("tenant", "small")).first())) {
-  List<Future<Boolean>> crowd = threads.repeat(CROWD, () -> guilty.find(costly(1).append("tenant", "large")).first());
-  Document problem = awaitOne(() -> problems("overload"));
-  assertThat(problem.getString("title")).contains("tenant \"large\"");
+    void anOverloadOfOneTenantIsRejectedOnlyForThatTenant() throws Exception {
+        console.admin.run("{configureTenants: 'd', field: 'tenant'}");
+        innocent.updateMany(
+                new Document(),
+                List.of(Document.parse("{$set: {tenant: {$cond: [{$lt: ['$n', 50]}, 'small', 'large']}}}")));
+        try (Bystander reader = new Bystander(
+                () -> guilty.find(costly(1).append("tenant", "small")).first())) {
+            List<Future<Boolean>> crowd = threads.repeat(
+                    CROWD,
+                    () -> guilty.find(costly(1).append("tenant", "large")).first());
+            Document problem = awaitOne(() -> problems("overload"));
+            assertThat(problem.getString("title")).contains("tenant \"large\"");
 
-  run(problem.getString("command"));
+            run(problem.getString("command"));
 
-  assertRejected(crowd);
-  reader.awaitProgress();
-  awaitEnd("overload");
-  run(problem.getString("revert"));
-  assertThat(guilty.find(costly(1).append("tenant", "large")).first()).isNull();
- } finally { console.admin.run("{configureTenants: 'd', enabled: false}"); }
-}
+            assertRejected(crowd);
+            reader.awaitProgress();
+            awaitEnd("overload");
+            run(problem.getString("revert"));
+            assertThat(guilty.find(costly(1).append("tenant", "large")).first()).isNull();
+        } finally {
+            console.admin.run("{configureTenants: 'd', enabled: false}");
+        }
+    }
 
-@Test
-void anotherGroupingOfTheSameUserIsSpared() throws Exception {
+    @Test
+    void anotherGroupingOfTheSameUserIsSpared() throws Exception {
         Document match = new Document("$match", costly(1));
         try (Bystander report =
                 new Bystander(() -> guilty.aggregate(List.of(match, Document.parse("{$group: {_id: '$k'}}")))

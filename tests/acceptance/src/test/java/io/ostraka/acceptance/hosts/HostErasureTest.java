@@ -1,22 +1,22 @@
 package io.ostraka.acceptance.hosts;
 
-import io.ostraka.acceptance.support.Admin;
-import java.util.ArrayList;
-import io.ostraka.acceptance.support.Awaiting;
-import org.bson.Document;
-import java.util.stream.IntStream;
-import io.ostraka.acceptance.support.MarkedFiles;
-import io.ostraka.acceptance.tenants.MarkedTenant;
-import com.mongodb.client.MongoClient;
-import com.mongodb.client.MongoClients;
-import java.nio.file.Path;
-import org.junit.jupiter.api.Tag;
-import org.junit.jupiter.api.io.TempDir;
-import org.junit.jupiter.api.Test;
-import org.junit.jupiter.api.Timeout;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.acceptance.support.MarkedFiles;
+import io.ostraka.acceptance.tenants.MarkedTenant;
+import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.Date;
+import java.util.stream.IntStream;
+import org.bson.Document;
+import org.junit.jupiter.api.Tag;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 @Timeout(600)
@@ -36,11 +36,18 @@ class HostErasureTest {
                 tenant.write();
                 admin.run("{shardCollection: 'saas.notes', key: {_id: 1}}");
                 String owner = admin.owners("saas.notes").iterator().next();
-                String other = admin.config("shards").distinct("_id", String.class).into(new ArrayList<>()).stream().filter(shard -> !shard.equals(owner)).findFirst().orElseThrow();
-                admin.run("{moveRange: 'saas.notes', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, toShard: '" + other + "'}");
+                String other = admin.config("shards").distinct("_id", String.class).into(new ArrayList<>()).stream()
+                        .filter(shard -> !shard.equals(owner))
+                        .findFirst()
+                        .orElseThrow();
+                admin.run("{moveRange: 'saas.notes', min: {_id: {$minKey: 1}}, max: {_id: {$maxKey: 1}}, toShard: '"
+                        + other + "'}");
                 admin.run("{configureQueryAnalyzer: 'saas.users', mode: 'full', samplesPerSecond: 50}");
                 Awaiting.await(() -> {
-                    client.getDatabase("saas").getCollection("users").find(new Document("email", MarkedTenant.MARKER + 1)).first();
+                    client.getDatabase("saas")
+                            .getCollection("users")
+                            .find(new Document("email", MarkedTenant.MARKER + 1))
+                            .first();
                     return admin.config("sampledQueries").countDocuments() > 0;
                 });
                 hosts.stop(2);
@@ -49,8 +56,10 @@ class HostErasureTest {
 
                 Document held = admin.run("{erasureStatus: 1}");
                 assertThat(held).doesNotContainKey("erasedBefore");
-                assertThat(held.getList("heldBy", Document.class)).anyMatch(hold -> hold.get("reason").equals("absentMember"));
-                assertThat(MarkedFiles.with(hosts.directory(2), MarkedTenant.MARKER)).isNotEmpty();
+                assertThat(held.getList("heldBy", Document.class))
+                        .anyMatch(hold -> hold.get("reason").equals("absentMember"));
+                assertThat(MarkedFiles.with(hosts.directory(2), MarkedTenant.MARKER))
+                        .isNotEmpty();
 
                 hosts.start(2, 1, "enableTestCommands=1");
                 tenant.awaitErased(deleted);

@@ -46,19 +46,19 @@ class AuthorizationMatrixTest {
             "hostManager",
             "logApplicationMessage",
             "hostManager clusterManager",
-            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic getDiagnosticData keyHeatMap listDirectShardClients shardKeyReport",
+            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic erasureStatus getDiagnosticData keyHeatMap listDirectShardClients shardKeyReport zoneViolations",
             "clusterMonitor searchCoordinator",
             "createSearchIndexes updateSearchIndex",
             "dbAdminAnyDatabase readWriteAnyDatabase restore",
             "dropSearchIndex",
             "dbAdminAnyDatabase readWriteAnyDatabase",
-            "setShardKey",
+            "configureTenants setShardKey",
             "clusterManager enableSharding",
             "getFreeMonitoringStatus getDatabaseVersion",
             "clusterMonitor backup searchCoordinator",
             "listHosts",
             "clusterManager clusterMonitor searchCoordinator",
-            "rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
+            "moveTenant releaseTenant rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
             "clusterManager");
 
     @TempDir

@@ -1,19 +1,18 @@
 package io.ostraka.acceptance.support;
 
 import io.ostraka.core.file.Directories;
-import java.nio.file.Files;
 import java.io.IOException;
-import java.util.List;
-import java.nio.file.Path;
-import java.nio.charset.StandardCharsets;
 import java.io.UncheckedIOException;
-
+import java.nio.charset.StandardCharsets;
+import java.nio.file.Files;
+import java.nio.file.NoSuchFileException;
+import java.nio.file.Path;
+import java.util.List;
 import org.rocksdb.Options;
 import org.rocksdb.ReadOptions;
 import org.rocksdb.RocksDBException;
 import org.rocksdb.SstFileReader;
 import org.rocksdb.SstFileReaderIterator;
-import java.nio.file.NoSuchFileException;
 
 /** Searches the files of running servers for a marker, also inside RocksDB's compressed tables. */
 public final class MarkedFiles {
@@ -23,13 +22,18 @@ public final class MarkedFiles {
     public static List<Path> with(Path root, String marker) {
         if (Files.isDirectory(root)) {
             try {
-                return Directories.list(root, ".*").stream().flatMap(child -> with(child, marker).stream()).toList();
+                return Directories.list(root, ".*").stream()
+                        .flatMap(child -> with(child, marker).stream())
+                        .toList();
             } catch (IOException deletedMeanwhile) {
                 return List.of();
             }
         }
         try {
-            return contains(Files.readAllBytes(root), marker) || (root.toString().endsWith(".sst") && inTable(root, marker)) ? List.of(root) : List.of();
+            return contains(Files.readAllBytes(root), marker)
+                            || (root.toString().endsWith(".sst") && inTable(root, marker))
+                    ? List.of(root)
+                    : List.of();
         } catch (NoSuchFileException deletedMeanwhile) {
             return List.of();
         } catch (IOException e) {

@@ -1,6 +1,5 @@
 package io.ostraka.node.command.analyzer;
 
-import io.ostraka.node.erasure.SampleExpiry;
 import io.ostraka.command.sampling.SampleBatch;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -9,6 +8,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.erasure.SampleExpiry;
 import io.ostraka.node.index.IndexWriter;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.view.Snapshot;
@@ -30,8 +30,8 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class SampleStore {
     private static final Namespace SAMPLES = SampleExpiry.SAMPLES;
-private static final long MAX_BYTES = 32L << 20;
-    
+    private static final long MAX_BYTES = 32L << 20;
+
     private static final Duration SENDER_TIMEOUT = Duration.ofSeconds(2);
     private static final IndexDefinition EXPIRY = IndexDefinition.parse(
             RawDocument.of(BsonDocument.parse("{key: {expireAt: 1}, name: 'expireAt_1', expireAfterSeconds: 0}")));

@@ -1,8 +1,5 @@
 package io.ostraka.node.command.maintenance;
 
-import io.ostraka.core.format.DataFormat;
-import io.ostraka.command.tenant.TenantFields;
-import java.util.function.IntSupplier;
 import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.admin.QuerySettings;
@@ -12,11 +9,14 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
+import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.StoredRules;
 import java.util.List;
 import java.util.function.Consumer;
+import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 
@@ -26,12 +26,17 @@ public final class ClusterSettingsCommands {
 
     private final StoredRules rules;
     private final boolean inCluster;
-private final IntSupplier format;
-private final Consumer<ClusterParameters> retentionCheck;
+    private final IntSupplier format;
+    private final Consumer<ClusterParameters> retentionCheck;
 
-    public ClusterSettingsCommands(StoredRules rules, boolean inCluster, IntSupplier format, Consumer<ClusterParameters> retentionCheck, Consumer<Operation> formatUpgrade) {
-this.retentionCheck = retentionCheck;
-this.format = format;
+    public ClusterSettingsCommands(
+            StoredRules rules,
+            boolean inCluster,
+            IntSupplier format,
+            Consumer<ClusterParameters> retentionCheck,
+            Consumer<Operation> formatUpgrade) {
+        this.retentionCheck = retentionCheck;
+        this.format = format;
         this.rules = rules;
         this.inCluster = inCluster;
 
@@ -60,8 +65,10 @@ this.format = format;
                 primaryOnly.apply(AdminSpecs.SET_CLUSTER_PARAMETER
                         .withParser(ClusterParameters::parse)
                         .handle(this::setParameter)),
-                primaryOnly.apply(AdminSpecs.CONFIGURE_TENANTS.withParser(TenantFields.Change::parse).handle(this::configureTenants)),
-AdminSpecs.GET_CLUSTER_PARAMETER
+                primaryOnly.apply(AdminSpecs.CONFIGURE_TENANTS
+                        .withParser(TenantFields.Change::parse)
+                        .handle(this::configureTenants)),
+                AdminSpecs.GET_CLUSTER_PARAMETER
                         .withParser(fields -> fields.own())
                         .handle((names, _) -> rules.read().shown(names)),
                 primaryOnly.apply(AdminSpecs.SET_USER_WRITE_BLOCK_MODE
@@ -76,16 +83,28 @@ AdminSpecs.GET_CLUSTER_PARAMETER
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cluster parameter %s applies only to a sharded cluster. Set it through a router.", name);
         }
-        if (name.equals(ClusterParameters.DELETED_DATA_RETENTION)) { DataFormat.TENANTS.require(name, format.getAsInt()); }
-boolean retains = name.equals(ClusterParameters.DELETED_DATA_RETENTION) || name.equals(ClusterParameters.SNAPSHOT_HISTORY);
-return change(now -> { ClusterRules changed = now.with(parameter); if (retains) { retentionCheck.accept(changed.parameters()); } return changed; }, operation);
+        if (name.equals(ClusterParameters.DELETED_DATA_RETENTION)) {
+            DataFormat.TENANTS.require(name, format.getAsInt());
+        }
+        boolean retains = name.equals(ClusterParameters.DELETED_DATA_RETENTION)
+                || name.equals(ClusterParameters.SNAPSHOT_HISTORY);
+        return change(
+                now -> {
+                    ClusterRules changed = now.with(parameter);
+                    if (retains) {
+                        retentionCheck.accept(changed.parameters());
+                    }
+                    return changed;
+                },
+                operation);
     }
 
     private BsonDocument configureTenants(TenantFields.Change wanted, Operation operation) {
- DataFormat.TENANTS.require("configureTenants", format.getAsInt());
- return change(now -> now.with(wanted), operation); }
+        DataFormat.TENANTS.require("configureTenants", format.getAsInt());
+        return change(now -> now.with(wanted), operation);
+    }
 
-private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
+    private BsonDocument change(UnaryOperator<ClusterRules> how, Operation operation) {
         ClusterRules unused = rules.change(how, operation);
         return new BsonDocument();
     }

@@ -269,7 +269,9 @@ public final class ExpiredChunkMerger {
             ShardRow shard = services.catalog().shard(recipient);
             DataSizesReply sizes = survey.replies().get(recipient);
 
-            if (shard.draining() || (shard.isDedicated() && chunkZones.isEmpty()) || !chunkZones.stream().allMatch(zone -> shard.zones().contains(zone.name()))
+            if (shard.draining()
+                    || (shard.isDedicated() && chunkZones.isEmpty())
+                    || !chunkZones.stream().allMatch(zone -> shard.zones().contains(zone.name()))
                     || sizes == null
                     || sizes.fsyncLocked()) {
                 return false;

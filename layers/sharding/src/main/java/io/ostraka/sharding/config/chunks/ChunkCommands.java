@@ -332,7 +332,9 @@ public final class ChunkCommands {
 
     private ShardId recipient(ChunkRow chunk, ShardId given) {
         ShardId to = services.catalog().resolve(given);
-        if (!chunk.shard().equals(to)) { services.catalog().shard(to).checkNotDraining(); }
-return to;
+        if (!chunk.shard().equals(to)) {
+            services.catalog().shard(to).checkNotDraining();
+        }
+        return to;
     }
 }

@@ -295,14 +295,20 @@ public final class ChunkMigrations {
         for (ShardRow shard : survey.shards()) {
             DataSizesReply reply = survey.replies().get(shard.id());
             if (reply == null) {
-                absent.add(new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), 0, 0, shard.isDedicated()));
+                absent.add(
+                        new ClusterState.Shard(shard.id(), shard.draining(), shard.zones(), 0, 0, shard.isDedicated()));
                 continue;
             }
             reply.bytes()
                     .forEach((namespace, size) -> bytes.computeIfAbsent(namespace, _ -> new HashMap<>())
                             .put(shard.id(), size));
             states.add(new ClusterState.Shard(
-                    shard.id(), shard.draining(), shard.zones(), reply.freeBytes(), reply.maxMigrations(), shard.isDedicated()));
+                    shard.id(),
+                    shard.draining(),
+                    shard.zones(),
+                    reply.freeBytes(),
+                    reply.maxMigrations(),
+                    shard.isDedicated()));
             withoutKeyIndex.addAll(reply.withoutKeyIndex());
         }
         List<ClusterState.Collection> collections = new ArrayList<>();

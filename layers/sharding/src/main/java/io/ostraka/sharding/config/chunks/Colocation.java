@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.chunks;
 
-import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -16,6 +15,7 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlans;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.lock.LockRequest;
@@ -82,9 +82,17 @@ public final class Colocation {
                     min, max, namespace);
         }
         KeyRange range = new KeyRange(key.bounds().encode(low), key.bounds().encode(high));
-if (services.catalog().chunk(group.leader().namespace(), range.min()).filter(chunk -> !chunk.shard().equals(to)).isPresent()) {
- ZoneGuard.check(services.catalog(), group.leader(), range, services.catalog().shard(to)); }
-moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
+        if (services.catalog()
+                .chunk(group.leader().namespace(), range.min())
+                .filter(chunk -> !chunk.shard().equals(to))
+                .isPresent()) {
+            ZoneGuard.check(
+                    services.catalog(),
+                    group.leader(),
+                    range,
+                    services.catalog().shard(to));
+        }
+        moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
         align(namespace, waitForDelete, operation);
     }
 

@@ -7,12 +7,10 @@ import io.ostraka.core.placement.GlobalIndexEntry;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
-import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.GlobalIndexCatalog;
 import io.ostraka.sharding.catalog.GlobalOption;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.ShardCollection;
 import java.util.ArrayList;
@@ -21,7 +19,6 @@ import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Creates the collections that hold the entries of global indexes. */
@@ -46,7 +43,7 @@ record EntryCollections(ConfigServices services) {
                     List.of(eligible.get(part - 1))));
         }
         index.zoneRange().ifPresent(range -> services.store().commit(List.of(range)));
-ShardId primary = services.catalog()
+        ShardId primary = services.catalog()
                 .database(namespace.database())
                 .orElseThrow(
                         () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' was dropped", namespace.database()))

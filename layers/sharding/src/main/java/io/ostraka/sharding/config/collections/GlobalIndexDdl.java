@@ -228,24 +228,43 @@ final class GlobalIndexDdl {
         boolean adds = specs.stream()
                 .anyMatch(spec -> globalOption(collection, spec).isPresent()
                         && collection.declaredIndexes().stream().noneMatch(index -> selects(spec.get("name"), index)));
-        boolean rezones = specs.stream().anyMatch(spec -> newZone(collection, spec).isPresent());
-Supplier<BsonDocument> steps = () -> {
- BsonDocument reply = build(command, specs, adds, locally);
- if (rezones) { changeZones(specs); }
- return reply; };
-return adds || rezones ? locked(steps) : steps.get(); }
+        boolean rezones =
+                specs.stream().anyMatch(spec -> newZone(collection, spec).isPresent());
+        Supplier<BsonDocument> steps = () -> {
+            BsonDocument reply = build(command, specs, adds, locally);
+            if (rezones) {
+                changeZones(specs);
+            }
+            return reply;
+        };
+        return adds || rezones ? locked(steps) : steps.get();
+    }
 
-/** Returns the option of a definition that repeats a global index with another zone. */
-private static Optional<GlobalOption> newZone(CollectionRow row, BsonDocument spec) {
- return GlobalOption.ofIndex(spec).filter(option -> option.zone().isPresent() && row.declaredIndexes().stream().anyMatch(index -> selects(spec.get("name"), index) && !index.zone().equals(option.zone()))); }
+    /** Returns the option of a definition that repeats a global index with another zone. */
+    private static Optional<GlobalOption> newZone(CollectionRow row, BsonDocument spec) {
+        return GlobalOption.ofIndex(spec)
+                .filter(option -> option.zone().isPresent()
+                        && row.declaredIndexes().stream()
+                                .anyMatch(index -> selects(spec.get("name"), index)
+                                        && !index.zone().equals(option.zone())));
+    }
 
-/** Assigns the entries to their new zones, into which the balancer then moves them. */
-private void changeZones(List<BsonDocument> specs) {
- try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
-  for (BsonDocument spec : specs) {
-   catalog.update(namespace, row -> row.globalIndexes().stream()
-     .map(index -> newZone(row, spec).flatMap(GlobalOption::zone).filter(_ -> selects(spec.get("name"), index)).map(zone -> index.with("zone", new BsonString(zone))).orElse(index)).toList());
-  } } }
+    /** Assigns the entries to their new zones, into which the balancer then moves them. */
+    private void changeZones(List<BsonDocument> specs) {
+        try (var _ = services.locks().acquire(LockRequest.modification("createIndexes", namespace), operation)) {
+            for (BsonDocument spec : specs) {
+                catalog.update(
+                        namespace,
+                        row -> row.globalIndexes().stream()
+                                .map(index -> newZone(row, spec)
+                                        .flatMap(GlobalOption::zone)
+                                        .filter(_ -> selects(spec.get("name"), index))
+                                        .map(zone -> index.with("zone", new BsonString(zone)))
+                                        .orElse(index))
+                                .toList());
+            }
+        }
+    }
 
     private BsonDocument build(
             BsonDocument command, List<BsonDocument> specs, boolean adds, UnaryOperator<BsonDocument> locally) {
@@ -303,7 +322,7 @@ private void changeZones(List<BsonDocument> specs) {
                     .orElse(null);
             if (known != null) {
                 newZone(current, given).ifPresent(changed -> changed.check(services.catalog(), namespace));
-awaited.add(known);
+                awaited.add(known);
             } else if (option.isPresent()) {
                 StoredGlobalIndex.checkKind(definition(spec));
                 option.get().check(services.catalog(), namespace);

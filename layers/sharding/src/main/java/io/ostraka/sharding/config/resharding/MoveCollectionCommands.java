@@ -1,8 +1,5 @@
 package io.ostraka.sharding.config.resharding;
 
-import io.ostraka.sharding.catalog.ColocationGroup;
-import io.ostraka.core.placement.KeyRange;
-import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
@@ -12,6 +9,7 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -19,6 +17,7 @@ import io.ostraka.sharding.balancer.ClusterState;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
 import io.ostraka.sharding.catalog.ReshardPlan.Purpose;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.services.CollectionTracker;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -178,7 +177,11 @@ public final class MoveCollectionCommands {
         }
         CollectionRow row = services.lookup().sharded(request.namespace, operation);
         ShardId taker = services.catalog().taker(to.orElseGet(this::least)).id();
-ZoneGuard.check(services.catalog(), row, new KeyRange(row.key().lowest(), row.key().highest()), services.catalog().shard(taker));
+        ZoneGuard.check(
+                services.catalog(),
+                row,
+                new KeyRange(row.key().lowest(), row.key().highest()),
+                services.catalog().shard(taker));
         return copies.run(
                 row,
                 ReshardingOperations.Layout.whole(CollectionTracker.UNSHARDED_KEY, taker, Purpose.UNSHARD),

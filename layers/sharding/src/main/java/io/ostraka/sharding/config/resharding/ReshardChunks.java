@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.resharding;
 
-import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
@@ -16,6 +15,7 @@ import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
@@ -130,8 +130,10 @@ public final class ReshardChunks {
         zones = wanted.zones
                 .map(given -> given.stream().map(this::zoneRow).toList())
                 .orElse(present);
-checkOverlap();
-if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) { ZoneGuard.checkIndexesAreZoned(services.catalog(), row.namespace()); }
+        checkOverlap();
+        if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) {
+            ZoneGuard.checkIndexesAreZoned(services.catalog(), row.namespace());
+        }
     }
 
     /** The rows of {@code config.tags} the collection will have. */
@@ -233,13 +235,18 @@ if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) { ZoneGuard.chec
     }
 
     private ShardId named(BsonDocument shard) {
- ShardRow named = services.catalog().shard(new ShardId(shard.getString("shard").getValue()));
- named.checkNotDedicated();
- return named.id(); }
+        ShardRow named =
+                services.catalog().shard(new ShardId(shard.getString("shard").getValue()));
+        named.checkNotDedicated();
+        return named.id();
+    }
 
-private List<ShardId> allowed() {
+    private List<ShardId> allowed() {
         if (wanted.shards.isEmpty()) {
-            return shards.stream().filter(shard -> !shard.isDedicated()).map(ShardRow::id).toList();
+            return shards.stream()
+                    .filter(shard -> !shard.isDedicated())
+                    .map(ShardRow::id)
+                    .toList();
         }
         return wanted.shards.stream()
                 .filter(shard -> !shard.containsKey("min"))

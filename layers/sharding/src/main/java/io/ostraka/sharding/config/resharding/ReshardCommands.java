@@ -167,7 +167,13 @@ public final class ReshardCommands {
         uniqueIds.check(request.uniqueIds(), namespace, row.isTimeSeries());
         boolean sameKey = row.key().pattern().equals(request.wanted().key().pattern());
         request.globalUniqueIndexes().ifPresent(option -> option.check(services.catalog(), namespace));
-if (request.wanted().zones().filter(zones -> !zones.isEmpty()).isPresent() && request.globalUniqueIndexes().or(row::globalUniqueIndexes).filter(option -> option.zone().isEmpty()).isPresent()) { throw GlobalOption.zoneRequired(namespace); }
+        if (request.wanted().zones().filter(zones -> !zones.isEmpty()).isPresent()
+                && request.globalUniqueIndexes()
+                        .or(row::globalUniqueIndexes)
+                        .filter(option -> option.zone().isEmpty())
+                        .isPresent()) {
+            throw GlobalOption.zoneRequired(namespace);
+        }
         if (sameKey && !request.force() && request.recordLayout().isSatisfiedBy(row.key())) {
             if (request.dryRun().isEmpty() && request.globalUniqueIndexes().isPresent()) {
                 var _ = uniqueIndexes.convert(

@@ -1,13 +1,12 @@
 package io.ostraka.sharding.config.resharding;
 
-import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.ReshardPlan;
-import io.ostraka.sharding.config.zones.Zones;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.protocol.ReshardingRequests.ReshardEstimateReply;
 import io.ostraka.sharding.protocol.TrialRequests.TrialReply;
 import java.util.ArrayList;

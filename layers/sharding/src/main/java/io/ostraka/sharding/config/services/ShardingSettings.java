@@ -72,9 +72,11 @@ public final class ShardingSettings {
         return parameters().snapshotHistory();
     }
 
-    public BsonDocument deletedDataRetention() { return parameters().value(ClusterParameters.DELETED_DATA_RETENTION); }
+    public BsonDocument deletedDataRetention() {
+        return parameters().value(ClusterParameters.DELETED_DATA_RETENTION);
+    }
 
-public long hostReplacementSeconds() {
+    public long hostReplacementSeconds() {
         return parameters().hostReplacementSeconds();
     }
 

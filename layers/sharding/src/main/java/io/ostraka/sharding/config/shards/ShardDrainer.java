@@ -74,7 +74,8 @@ public final class ShardDrainer {
                 .toList();
         if (others.stream().allMatch(ShardRow::isDedicated)) {
             throw ILLEGAL_OPERATION.because(
-                    "Shard '%s' is the last one that is not draining or dedicated to a tenant; add another before you remove it", id);
+                    "Shard '%s' is the last one that is not draining or dedicated to a tenant; add another before you remove it",
+                    id);
         }
         for (String zone : shard.tags()) {
             if (others.stream().anyMatch(other -> other.zones().contains(zone))) {
@@ -91,7 +92,10 @@ public final class ShardDrainer {
                         id, zone);
             }
         }
-        var _ = services.catalog().betweenDatabaseCreations(() -> { change(shard.draining(true), "removeShard.start"); return shard; });
+        var _ = services.catalog().betweenDatabaseCreations(() -> {
+            change(shard.draining(true), "removeShard.start");
+            return shard;
+        });
         balancer.wake();
         return true;
     }

@@ -1,34 +1,34 @@
 package io.ostraka.sharding.config.zones;
 
+import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Tenant;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
+import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
+import java.util.Collection;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.Set;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import io.ostraka.sharding.catalog.CatalogStore;
-import io.ostraka.sharding.catalog.ClusterCatalog;
-import io.ostraka.command.admin.ClusterRules;
-import java.util.Collection;
-import io.ostraka.sharding.catalog.CollectionRow;
-import java.util.stream.Collectors;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.sharding.config.services.ConfigServices;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import io.ostraka.core.placement.Namespace;
 import org.jspecify.annotations.NullMarked;
-import java.util.Objects;
-import io.ostraka.core.operation.Operation;
-import java.util.Optional;
-import java.util.Set;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.command.spec.ShardingSpecs;
-import io.ostraka.core.operation.Tenant;
 
 /**
  * Gives a tenant's ranges in all collections of a database to a zone, in one commit. The balancer then moves the data.
@@ -46,7 +46,9 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                     tenantOf(fields),
                     fields.string("toZone"),
                     fields.string("toShard").map(ShardId::new),
-                    fields.array("skip").stream().map(name -> name.asString().getValue()).collect(Collectors.toSet()));
+                    fields.array("skip").stream()
+                            .map(name -> name.asString().getValue())
+                            .collect(Collectors.toSet()));
             if (move.zone.isPresent() == move.shard.isPresent()) {
                 throw ErrorCode.INVALID_OPTIONS.because("moveTenant needs either toZone or toShard");
             }
@@ -80,7 +82,8 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                 .tenants()
                 .require(move.tenant.database());
         List<TenantRanges.Found> found = new TenantRanges(services, move.tenant, field, operation).find(move.skipped);
-        return services.withShardsLocked(operation, () -> services.catalog().betweenDatabaseCreations(() -> assign(move, found)));
+        return services.withShardsLocked(
+                operation, () -> services.catalog().betweenDatabaseCreations(() -> assign(move, found)));
     }
 
     private BsonDocument assign(Move move, List<TenantRanges.Found> found) {
@@ -91,28 +94,41 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
         Map<Namespace, TenantZones> edits = released(move.tenant, changes);
         for (TenantRanges.Found each : found) {
             CollectionRow collection = each.collection();
-            if (services.catalog().collection(collection.namespace()).filter(now -> now.generation().equals(collection.generation())).isEmpty()) {
-                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because("'%s' changed during moveTenant. Retry it.", collection.namespace());
+            if (services.catalog()
+                    .collection(collection.namespace())
+                    .filter(now -> now.generation().equals(collection.generation()))
+                    .isEmpty()) {
+                throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
+                        "'%s' changed during moveTenant. Retry it.", collection.namespace());
             }
-            if (move.zone.isPresent()) { ZoneGuard.checkIndexesAreZoned(services.catalog(), collection.namespace()); }
-TenantZones edit = edits.computeIfAbsent(collection.namespace(), _ -> edit(collection));
+            if (move.zone.isPresent()) {
+                ZoneGuard.checkIndexesAreZoned(services.catalog(), collection.namespace());
+            }
+            TenantZones edit = edits.computeIfAbsent(collection.namespace(), _ -> edit(collection));
             each.ranges().forEach(range -> edit.assign(tenant, range.min(), range.max(), zone));
             ranges.addAll(edit.rangesOf(tenant));
         }
         edits.values().forEach(edit -> changes.addAll(edit.changes()));
         Map<ShardId, ShardRow> shards = shardsWithout(move.tenant);
         if (move.shard.isPresent()) {
-            ShardRow shard = Objects.requireNonNull(shards.get(services.catalog().shard(move.shard.get()).id()));
+            ShardRow shard = Objects.requireNonNull(
+                    shards.get(services.catalog().shard(move.shard.get()).id()));
             checkDedication(shard, zone, ranges, shards.values());
             shards.put(shard.id(), shard.dedicatedTo(move.tenant, zone));
-        } else if (shards.values().stream().noneMatch(shard -> shard.takes(Optional.of(zone)) && !shard.isDedicated())) {
-            throw ErrorCode.ZONE_NOT_FOUND.because("No available shard belongs to zone '%s'; add one with sh.addShardToZone", zone);
+        } else if (shards.values().stream()
+                .noneMatch(shard -> shard.takes(Optional.of(zone)) && !shard.isDedicated())) {
+            throw ErrorCode.ZONE_NOT_FOUND.because(
+                    "No available shard belongs to zone '%s'; add one with sh.addShardToZone", zone);
         }
         commit("moveTenant", move.tenant, changes, shards.values());
         return new BsonDocument("zone", new BsonString(zone))
-                .append("ranges", new BsonArray(ranges.stream()
-                        .map(row -> new BsonDocument("ns", row.get("ns")).append("min", row.get("min")).append("max", row.get("max")))
-                        .toList()));
+                .append(
+                        "ranges",
+                        new BsonArray(ranges.stream()
+                                .map(row -> new BsonDocument("ns", row.get("ns"))
+                                        .append("min", row.get("min"))
+                                        .append("max", row.get("max")))
+                                .toList()));
     }
 
     private BsonDocument release(Tenant tenant) {
@@ -137,12 +153,14 @@ TenantZones edit = edits.computeIfAbsent(collection.namespace(), _ -> edit(colle
     private Map<Namespace, TenantZones> released(Tenant tenant, List<CatalogStore.Change> changes) {
         Map<Namespace, TenantZones> edits = new LinkedHashMap<>();
         for (BsonDocument row : services.store().find(Zones.TAGS, new BsonDocument())) {
-            if (TenantZones.isOf(row, tenant.value()) && row.getString("ns").getValue().startsWith(tenant.database() + ".")) {
+            if (TenantZones.isOf(row, tenant.value())
+                    && row.getString("ns").getValue().startsWith(tenant.database() + ".")) {
                 services.catalog()
                         .collection(Namespace.parse(row.getString("ns").getValue()))
                         .filter(collection -> !collection.isUnsplittable())
                         .ifPresentOrElse(
-                                collection -> edits.computeIfAbsent(collection.namespace(), _ -> edit(collection)).release(tenant.value()),
+                                collection -> edits.computeIfAbsent(collection.namespace(), _ -> edit(collection))
+                                        .release(tenant.value()),
                                 () -> changes.add(new CatalogStore.Change.Delete(Zones.TAGS, row.get("_id"))));
             }
         }
@@ -150,20 +168,24 @@ TenantZones edit = edits.computeIfAbsent(collection.namespace(), _ -> edit(colle
     }
 
     private TenantZones edit(CollectionRow collection) {
-        return new TenantZones(collection.namespace(), collection.key(), zones.rows(collection.namespace()), services.ids()::objectId);
+        return new TenantZones(
+                collection.namespace(), collection.key(), zones.rows(collection.namespace()), services.ids()::objectId);
     }
 
     /** Returns all shards, as they are once none is dedicated to the tenant. */
     private Map<ShardId, ShardRow> shardsWithout(Tenant tenant) {
         Map<ShardId, ShardRow> shards = new LinkedHashMap<>();
-        services.catalog().shards().forEach(shard -> shards.put(shard.id(), shard.isDedicatedTo(tenant) ? shard.released() : shard));
+        services.catalog()
+                .shards()
+                .forEach(shard -> shards.put(shard.id(), shard.isDedicatedTo(tenant) ? shard.released() : shard));
         return shards;
     }
 
     private void checkDedication(ShardRow shard, String zone, List<BsonDocument> ranges, Collection<ShardRow> all) {
         shard.checkNotDraining();
         shard.checkNotDedicated();
-        List<ShardRow> others = all.stream().filter(other -> !other.id().equals(shard.id())).toList();
+        List<ShardRow> others =
+                all.stream().filter(other -> !other.id().equals(shard.id())).toList();
         List<String> obstacles = new ArrayList<>();
         if (others.stream().noneMatch(other -> other.takes(Optional.empty()))) {
             obstacles.add("no other shard can take the other tenants");
@@ -180,16 +202,23 @@ TenantZones edit = edits.computeIfAbsent(collection.namespace(), _ -> edit(colle
                 .map(row -> row.getString(ZoneGuard.FORMER_ZONE).getValue())
                 .distinct()
                 .filter(former -> !shard.zones().contains(former))
-                .forEach(former -> obstacles.add("the tenant's data belongs to zone '" + former + "', and the shard does not"));
+                .forEach(former ->
+                        obstacles.add("the tenant's data belongs to zone '" + former + "', and the shard does not"));
         services.catalog().databases().stream()
                 .filter(database -> database.primary().equals(shard.id()))
-                .forEach(database -> obstacles.add("it is the primary shard of '" + database.name() + "', so run movePrimary"));
+                .forEach(database ->
+                        obstacles.add("it is the primary shard of '" + database.name() + "', so run movePrimary"));
         services.catalog().collections(Optional.empty()).stream()
                 .filter(row -> row.isUnsplittable()
-                        && services.catalog().table(row.namespace()).filter(table -> table.chunksOf(shard.id()) > 0).isPresent())
-                .forEach(row -> obstacles.add("it holds the unsharded '" + row.namespace() + "', so run moveCollection"));
+                        && services.catalog()
+                                .table(row.namespace())
+                                .filter(table -> table.chunksOf(shard.id()) > 0)
+                                .isPresent())
+                .forEach(row ->
+                        obstacles.add("it holds the unsharded '" + row.namespace() + "', so run moveCollection"));
         if (!obstacles.isEmpty()) {
-            throw ErrorCode.ILLEGAL_OPERATION.because("Cannot dedicate shard '%s' to the tenant: %s.", shard.id(), String.join("; ", obstacles));
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cannot dedicate shard '%s' to the tenant: %s.", shard.id(), String.join("; ", obstacles));
         }
     }
 

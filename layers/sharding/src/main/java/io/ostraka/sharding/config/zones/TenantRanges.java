@@ -1,44 +1,44 @@
 package io.ostraka.sharding.config.zones;
 
-import org.bson.BsonObjectId;
-import org.bson.BsonBinary;
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Tenant;
+import io.ostraka.core.placement.GlobalIndex;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.RoutingTable;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.ColocationGroup;
+import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
+import java.util.LinkedHashMap;
+import java.util.List;
+import java.util.Map;
+import java.util.Objects;
+import java.util.Optional;
+import java.util.OptionalInt;
+import java.util.Set;
+import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Collectors;
 import org.bson.BsonArray;
+import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
 import org.bson.BsonNumber;
+import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import io.ostraka.sharding.catalog.CollectionRow;
-import java.util.stream.Collectors;
-import io.ostraka.sharding.catalog.ColocationGroup;
-import io.ostraka.core.error.CommandException;
-import java.util.Comparator;
-import io.ostraka.sharding.config.services.ConfigServices;
 import org.bson.Document;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.placement.GlobalIndex;
-import java.util.HashMap;
-import java.util.LinkedHashMap;
-import java.util.List;
-import java.util.Map;
-import io.ostraka.core.placement.Namespace;
-import org.jspecify.annotations.NullMarked;
 import org.bson.types.ObjectId;
-import java.util.Objects;
-import io.ostraka.core.operation.Operation;
-import java.util.Optional;
-import java.util.OptionalInt;
-import io.ostraka.core.placement.RoutingTable;
-import java.util.Set;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.core.placement.ShardKey;
-import io.ostraka.core.operation.Tenant;
-import java.util.TreeMap;
-import java.util.TreeSet;
-import io.ostraka.core.bson.ValueOrder;
+import org.jspecify.annotations.NullMarked;
 
 /** Finds the key ranges that hold one tenant's documents in the collections of its database. */
 @NullMarked
@@ -79,7 +79,8 @@ final class TenantRanges {
         all.addAll(collectionsOnPrimary());
         for (String name : skipped) {
             if (!all.remove(name)) {
-                throw ErrorCode.NAMESPACE_NOT_FOUND.because("skip names '%s', which is no collection of '%s'", name, tenant.database());
+                throw ErrorCode.NAMESPACE_NOT_FOUND.because(
+                        "skip names '%s', which is no collection of '%s'", name, tenant.database());
             }
         }
         Map<String, Integer> positions = new TreeMap<>();
@@ -98,13 +99,19 @@ final class TenantRanges {
                 unsuitable.put(name, "no document of the tenant shows its value of " + String.join(", ", before));
             }
             CollectionRow leader = group(row).map(ColocationGroup::leader).orElse(row);
-            List<Bounds> ranges = found.computeIfAbsent(leader.namespace(), _ -> new Found(leader, new ArrayList<>())).ranges();
-            values.stream().map(prefix -> bounds(leader.key(), prefix)).filter(range -> !ranges.contains(range)).forEach(ranges::add);
+            List<Bounds> ranges = found.computeIfAbsent(leader.namespace(), _ -> new Found(leader, new ArrayList<>()))
+                    .ranges();
+            values.stream()
+                    .map(prefix -> bounds(leader.key(), prefix))
+                    .filter(range -> !ranges.contains(range))
+                    .forEach(ranges::add);
         });
         if (!unsuitable.isEmpty()) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cannot move the tenant, because these collections do not keep it in a few ranges: %s. Shard them by a key that starts with '%s', or list them in skip to leave their documents where they are.",
-                    unsuitable.entrySet().stream().map(each -> each.getKey() + " (" + each.getValue() + ")").collect(Collectors.joining("; ")),
+                    unsuitable.entrySet().stream()
+                            .map(each -> each.getKey() + " (" + each.getValue() + ")")
+                            .collect(Collectors.joining("; ")),
                     field);
         }
         return List.copyOf(found.values());
@@ -117,7 +124,8 @@ final class TenantRanges {
     private List<String> collectionsOnPrimary() {
         ShardId primary = services.catalog()
                 .database(tenant.database())
-                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", tenant.database()))
+                .orElseThrow(
+                        () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", tenant.database()))
                 .primary();
         return read(primary, new Document("listCollections", 1).append("nameOnly", true)).stream()
                 .filter(each -> !each.getString("type").getValue().equals("view"))
@@ -146,14 +154,20 @@ final class TenantRanges {
         } else if (group.filter(found -> position >= found.fields()).isPresent()) {
             unsuitable.put(name(row), "it is colocated by fewer fields than reach the tenant field");
         } else if (!readPrefixes(row, position)) {
-            unsuitable.put(name(row), "the fields before the tenant field in " + row.key() + " have more than " + MAX_PREFIXES + " values");
+            unsuitable.put(
+                    name(row),
+                    "the fields before the tenant field in " + row.key() + " have more than " + MAX_PREFIXES
+                            + " values");
         }
         return unsuitable.containsKey(name(row)) ? OptionalInt.empty() : OptionalInt.of(position);
     }
 
     /** A bucket stores the {@code metaField} of a time series as {@code meta}. */
     private String storedField(CollectionRow row) {
-        return row.document().getDocument("timeseriesFields", new BsonDocument()).get("metaField") instanceof BsonString meta
+        return row.document()
+                                        .getDocument("timeseriesFields", new BsonDocument())
+                                        .get("metaField")
+                                instanceof BsonString meta
                         && (field + ".").startsWith(meta.getValue() + ".")
                 ? "meta" + field.substring(meta.getValue().length())
                 : field;
@@ -162,7 +176,8 @@ final class TenantRanges {
     /** Returns false if there are too many. */
     private boolean readPrefixes(CollectionRow row, int position) {
         List<String> before = row.key().fields().subList(0, position);
-        Set<List<BsonValue>> ofTenant = prefixes.computeIfAbsent(before, _ -> new TreeSet<>(Comparator.comparing(BsonArray::new, ValueOrder.ORDER)));
+        Set<List<BsonValue>> ofTenant = prefixes.computeIfAbsent(
+                before, _ -> new TreeSet<>(Comparator.comparing(BsonArray::new, ValueOrder.ORDER)));
         if (before.isEmpty()) {
             ofTenant.add(List.of());
             return true;
@@ -176,13 +191,19 @@ final class TenantRanges {
 
     private Set<List<BsonValue>> distinct(CollectionRow row, List<String> fields, Document filter) {
         List<Document> values = fields.stream()
-                .map(name -> new Document("$ifNull", List.of("$" + name, new Document("$literal", row.key().defaults().get(name, BsonNull.VALUE)))))
+                .map(name -> new Document(
+                        "$ifNull",
+                        List.of(
+                                "$" + name,
+                                new Document("$literal", row.key().defaults().get(name, BsonNull.VALUE)))))
                 .toList();
         Document aggregate = new Document("aggregate", row.namespace().collection())
-                .append("pipeline", List.of(
-                        new Document("$match", filter),
-                        new Document("$group", new Document("_id", values)),
-                        new Document("$limit", MAX_PREFIXES + 1)))
+                .append(
+                        "pipeline",
+                        List.of(
+                                new Document("$match", filter),
+                                new Document("$group", new Document("_id", values)),
+                                new Document("$limit", MAX_PREFIXES + 1)))
                 .append("collation", new Document("locale", "simple"));
         return services.catalog().table(row.namespace()).map(RoutingTable::shards).orElse(Set.of()).stream()
                 .flatMap(shard -> read(shard, aggregate).stream())
@@ -194,7 +215,12 @@ final class TenantRanges {
         BsonDocument request = command.append("cursor", new Document("batchSize", Integer.MAX_VALUE))
                 .append("$db", tenant.database())
                 .toBsonDocument();
-        return services.shards().call(shard, request, operation.deadline()).getDocument("cursor").getArray("firstBatch").stream()
+        return services
+                .shards()
+                .call(shard, request, operation.deadline())
+                .getDocument("cursor")
+                .getArray("firstBatch")
+                .stream()
                 .map(BsonValue::asDocument)
                 .toList();
     }
@@ -217,11 +243,14 @@ final class TenantRanges {
     static BsonValue successor(BsonValue value) {
         return switch (value) {
             case BsonString text -> new BsonString(text.getValue() + '\0');
-            case BsonObjectId id -> new BsonObjectId(new ObjectId(increment(id.getValue().toByteArray())));
+            case BsonObjectId id ->
+                new BsonObjectId(new ObjectId(increment(id.getValue().toByteArray())));
             case BsonBinary binary -> new BsonBinary(binary.getType(), increment(binary.getData()));
-            case BsonInt64 large when Math.abs(large.doubleValue()) >= 0x1p52 && large.getValue() < Long.MAX_VALUE ->
+            case BsonInt64 large
+            when Math.abs(large.doubleValue()) >= 0x1p52 && large.getValue() < Long.MAX_VALUE ->
                 new BsonInt64(large.getValue() + 1);
-            case BsonNumber number when Double.isFinite(number.doubleValue())
+            case BsonNumber number
+            when Double.isFinite(number.doubleValue())
                     && (!number.isDecimal128() || ValueOrder.equal(number, new BsonDouble(number.doubleValue()))) ->
                 new BsonDouble(Math.nextUp(number.doubleValue()));
             default -> throw noSuccessor();
@@ -239,6 +268,7 @@ final class TenantRanges {
     }
 
     private static CommandException noSuccessor() {
-        return ErrorCode.BAD_VALUE.because("No range can end after this tenant's value. Assign its ranges with updateZoneKeyRange.");
+        return ErrorCode.BAD_VALUE.because(
+                "No range can end after this tenant's value. Assign its ranges with updateZoneKeyRange.");
     }
 }

@@ -1,25 +1,25 @@
 package io.ostraka.sharding.config.zones;
 
+import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ZoneGuard;
-import org.bson.BsonObjectId;
 import java.util.ArrayList;
 import java.util.Arrays;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
-import org.bson.BsonValue;
-import io.ostraka.sharding.catalog.CatalogStore;
-import io.ostraka.core.error.ErrorCode;
 import java.util.HashSet;
 import java.util.List;
-import io.ostraka.core.placement.Namespace;
-import org.jspecify.annotations.NullMarked;
-import org.bson.types.ObjectId;
 import java.util.Optional;
 import java.util.Set;
-import io.ostraka.core.placement.ShardKey;
-import java.util.stream.Stream;
 import java.util.function.Supplier;
-import io.ostraka.core.bson.ValueOrder;
+import java.util.stream.Stream;
+import org.bson.BsonDocument;
+import org.bson.BsonObjectId;
+import org.bson.BsonString;
+import org.bson.BsonValue;
+import org.bson.types.ObjectId;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Edits a copy of one collection's zone ranges. A tenant's range records the tenant and the zone that it has displaced, so that a
@@ -82,7 +82,8 @@ final class TenantZones {
         for (BsonDocument row : overlapping) {
             if (row.containsKey(TENANT)) {
                 throw ErrorCode.RANGE_OVERLAP_CONFLICT.because(
-                        "The shard key of '%s' does not separate this tenant from another one that was moved", namespace);
+                        "The shard key of '%s' does not separate this tenant from another one that was moved",
+                        namespace);
             }
             rows.remove(row);
             BsonDocument low = bound(row, "min");

@@ -1,6 +1,5 @@
 package io.ostraka.sharding.config.zones;
 
-import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
@@ -24,6 +23,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
 import java.util.EnumSet;
@@ -116,8 +116,10 @@ public final class ZoneCommands {
         if (!tags.contains(zone)) {
             return new BsonDocument();
         }
-        if (shard.dedicatedZone().equals(Optional.of(request.zone))) { shard.checkNotDedicated(); }
-boolean others = services.catalog().shards().stream()
+        if (shard.dedicatedZone().equals(Optional.of(request.zone))) {
+            shard.checkNotDedicated();
+        }
+        boolean others = services.catalog().shards().stream()
                 .anyMatch(
                         other -> !other.id().equals(shard.id()) && other.zones().contains(request.zone));
         if (!others && !zones.rowsOf(request.zone).isEmpty()) {
@@ -192,7 +194,7 @@ boolean others = services.catalog().shards().stream()
         Bounds bounds =
                 bounds(new RangeRequest(namespace, row.getDocument("min"), row.getDocument("max"), Optional.of(zone)));
         checkZone(zone);
-ZoneGuard.checkIndexesAreZoned(services.catalog(), namespace);
+        ZoneGuard.checkIndexesAreZoned(services.catalog(), namespace);
         ColocationGroup.of(services.catalog(), namespace)
                 .ifPresent(group -> group.checkZoneRange(namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);
@@ -209,7 +211,7 @@ ZoneGuard.checkIndexesAreZoned(services.catalog(), namespace);
         }
         same.ifPresent(others::remove);
         checkZone(request.zone.get());
-ZoneGuard.checkIndexesAreZoned(services.catalog(), request.namespace);
+        ZoneGuard.checkIndexesAreZoned(services.catalog(), request.namespace);
         ColocationGroup.of(services.catalog(), request.namespace)
                 .ifPresent(group -> group.checkZoneRange(request.namespace, bounds.min, bounds.max));
         checkOverlap(bounds, others);

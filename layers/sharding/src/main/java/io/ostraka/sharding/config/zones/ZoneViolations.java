@@ -1,39 +1,39 @@
 package io.ostraka.sharding.config.zones;
 
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonString;
+import io.ostraka.command.dispatch.Command;
+import io.ostraka.command.dispatch.CommandRequirements;
+import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.KeyRange;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.balancer.Zone;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
-import java.util.stream.Collectors;
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.ZoneDepartures;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
-import org.bson.Document;
-import io.ostraka.core.error.ErrorCode;
-import io.ostraka.command.dispatch.Fields;
+import io.ostraka.sharding.state.RangeDeletionTask;
+import io.ostraka.sharding.state.StateCollection;
 import java.util.HashMap;
-import io.ostraka.core.placement.KeyRange;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
-import io.ostraka.core.placement.Namespace;
-import org.jspecify.annotations.NullMarked;
-import io.ostraka.core.operation.Operation;
 import java.util.Optional;
-import io.ostraka.sharding.state.RangeDeletionTask;
 import java.util.Set;
-import io.ostraka.core.placement.ShardId;
-import io.ostraka.sharding.catalog.ShardRow;
-import io.ostraka.command.spec.ShardingSpecs;
-import io.ostraka.sharding.state.StateCollection;
 import java.util.UUID;
-import io.ostraka.sharding.balancer.Zone;
-import io.ostraka.sharding.catalog.ZoneDepartures;
-import io.ostraka.sharding.catalog.ZoneGuard;
+import java.util.stream.Collectors;
+import org.bson.BsonArray;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.Document;
+import org.jspecify.annotations.NullMarked;
 
 /**
  * Lists the data that is outside its zone, by collection, zone and shard. Its {@code kind} is {@code chunks}, {@code orphans},
@@ -50,25 +50,35 @@ public record ZoneViolations(ConfigServices services) {
 
     private BsonDocument list(Operation operation) {
         ClusterCatalog catalog = services.catalog();
-        Map<ShardId, ShardRow> shards = catalog.shards().stream().collect(Collectors.toMap(ShardRow::id, shard -> shard));
+        Map<ShardId, ShardRow> shards =
+                catalog.shards().stream().collect(Collectors.toMap(ShardRow::id, shard -> shard));
         Set<BsonDocument> found = new LinkedHashSet<>();
         Map<UUID, CollectionRow> collections = new HashMap<>();
         for (CollectionRow collection : catalog.collections(Optional.empty())) {
             collections.put(collection.uuid(), collection);
             List<Zone> zones = ZoneGuard.zonesOf(catalog, collection);
             for (ChunkRow chunk : catalog.chunks(collection.namespace())) {
-                Optional.ofNullable(shards.get(chunk.shard())).ifPresent(shard -> add(found, "chunks", collection, zones, chunk.range(), shard));
+                Optional.ofNullable(shards.get(chunk.shard()))
+                        .ifPresent(shard -> add(found, "chunks", collection, zones, chunk.range(), shard));
             }
             collection.declaredIndexes().stream()
                     .filter(index -> index.zone().isEmpty() && ZoneGuard.isZoned(catalog, collection.namespace()))
-                    .forEach(index -> found.add(violation("globalIndex", collection.namespace().toString()).append("index", new BsonString(index.name()))));
+                    .forEach(index -> found.add(
+                            violation("globalIndex", collection.namespace().toString())
+                                    .append("index", new BsonString(index.name()))));
         }
         BsonArray missing = new BsonArray();
         for (ShardRow shard : catalog.shards()) {
             try {
                 for (RangeDeletionTask task : rangeDeletions(shard.id(), operation)) {
                     Optional.ofNullable(collections.get(task.collection()))
-                            .ifPresent(collection -> add(found, "orphans", collection, ZoneGuard.zonesOf(catalog, collection), task.range(), shard));
+                            .ifPresent(collection -> add(
+                                    found,
+                                    "orphans",
+                                    collection,
+                                    ZoneGuard.zonesOf(catalog, collection),
+                                    task.range(),
+                                    shard));
                 }
             } catch (CommandException unreachable) {
                 operation.checkAlive();
@@ -79,19 +89,31 @@ public record ZoneViolations(ConfigServices services) {
             BsonDocument id = departure.getDocument("_id");
             ShardRow shard = shards.get(new ShardId(id.getString("shard").getValue()));
             if (shard != null && !shard.tags().contains(id.getString("zone").getValue())) {
-                found.add(violation("history", id.getString("ns").getValue()).append("zone", id.get("zone")).append("shard", id.get("shard")).append("leftAt", departure.get("leftAt")));
+                found.add(violation("history", id.getString("ns").getValue())
+                        .append("zone", id.get("zone"))
+                        .append("shard", id.get("shard"))
+                        .append("leftAt", departure.get("leftAt")));
             }
         }
         return new BsonDocument("violations", new BsonArray(List.copyOf(found))).append("missingShards", missing);
     }
 
-    private static void add(Set<BsonDocument> found, String kind, CollectionRow collection, List<Zone> zones, KeyRange range, ShardRow shard) {
+    private static void add(
+            Set<BsonDocument> found,
+            String kind,
+            CollectionRow collection,
+            List<Zone> zones,
+            KeyRange range,
+            ShardRow shard) {
         BsonString name = new BsonString(shard.id().name());
         String namespace = collection.namespace().toString();
-        List<Zone> overlapping = zones.stream().filter(zone -> zone.range().overlaps(range)).toList();
+        List<Zone> overlapping =
+                zones.stream().filter(zone -> zone.range().overlaps(range)).toList();
         overlapping.stream()
                 .filter(zone -> !shard.zones().contains(zone.name()))
-                .forEach(zone -> found.add(violation(kind, namespace).append("zone", new BsonString(zone.name())).append("shard", name)));
+                .forEach(zone -> found.add(violation(kind, namespace)
+                        .append("zone", new BsonString(zone.name()))
+                        .append("shard", name)));
         if (shard.isDedicated() && !ZoneGuard.covers(overlapping, range)) {
             found.add(violation(kind, namespace).append("shard", name));
         }
@@ -103,11 +125,18 @@ public record ZoneViolations(ConfigServices services) {
 
     private List<RangeDeletionTask> rangeDeletions(ShardId shard, Operation operation) {
         Namespace tasks = StateCollection.RANGE_DELETIONS.namespace();
-        BsonDocument find = new Document("find", tasks.collection()).append("batchSize", Integer.MAX_VALUE).append("$db", tasks.database()).toBsonDocument();
-        BsonDocument cursor = services.shards().call(shard, find, operation.deadline().atMost(SHARD_TIMEOUT_MILLIS)).getDocument("cursor");
+        BsonDocument find = new Document("find", tasks.collection())
+                .append("batchSize", Integer.MAX_VALUE)
+                .append("$db", tasks.database())
+                .toBsonDocument();
+        BsonDocument cursor = services.shards()
+                .call(shard, find, operation.deadline().atMost(SHARD_TIMEOUT_MILLIS))
+                .getDocument("cursor");
         if (cursor.getNumber("id").longValue() != 0) {
             throw ErrorCode.BSON_OBJECT_TOO_LARGE.because("Shard '%s' has too many range deletions to list", shard);
         }
-        return cursor.getArray("firstBatch").stream().map(task -> RangeDeletionTask.parse(task.asDocument())).toList();
+        return cursor.getArray("firstBatch").stream()
+                .map(task -> RangeDeletionTask.parse(task.asDocument()))
+                .toList();
     }
 }

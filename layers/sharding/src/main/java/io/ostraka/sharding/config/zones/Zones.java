@@ -1,13 +1,10 @@
 package io.ostraka.sharding.config.zones;
 
-import io.ostraka.sharding.catalog.ZoneGuard;
 import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_CHUNK_DISTRIBUTION;
-import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.placement.Generation;
-import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
@@ -18,6 +15,7 @@ import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ChunkSplits;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ShardRow;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.ddl.Distribution;
 import java.nio.ByteBuffer;
 import java.util.ArrayList;
@@ -115,7 +113,8 @@ public final class Zones {
         for (BsonDocument row : rows) {
             try {
                 zones.add(new Zone(
-                        ZoneGuard.range(collection.key(), row), row.getString("tag").getValue()));
+                        ZoneGuard.range(collection.key(), row),
+                        row.getString("tag").getValue()));
             } catch (CommandException | IllegalStateException e) {
                 if (collection.isUnsplittable()) {
                     continue; // The range is for its future shard key.

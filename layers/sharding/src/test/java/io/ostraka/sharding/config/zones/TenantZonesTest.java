@@ -1,24 +1,25 @@
 package io.ostraka.sharding.config.zones;
 
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.key.KeyString;
+import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import java.util.ArrayList;
+import java.util.HashSet;
+import java.util.List;
+import java.util.Random;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.junit.jupiter.params.provider.CsvSource;
-import java.util.HashSet;
-import io.ostraka.core.key.KeyString;
-import java.util.List;
-import io.ostraka.core.placement.Namespace;
 import org.bson.types.ObjectId;
-import org.junit.jupiter.params.ParameterizedTest;
-import java.util.Random;
-import java.util.Set;
-import io.ostraka.core.placement.ShardKey;
 import org.junit.jupiter.api.Test;
-import io.ostraka.sharding.catalog.ZoneGuard;
-import static org.assertj.core.api.Assertions.assertThat;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class TenantZonesTest {
     private static final ShardKey KEY = ShardKey.parse(BsonDocument.parse("{tenant: 1}"));
@@ -43,7 +44,10 @@ class TenantZonesTest {
             for (int min = 0, max; min < 4 * TENANTS; min = max) {
                 max = min + 1 + random.nextInt(12);
                 if (random.nextInt(4) > 0) {
-                    stored.add(new BsonDocument("_id", new BsonInt32(min)).append("min", bound(min)).append("max", bound(max)).append("tag", new BsonString("z" + random.nextInt(2))));
+                    stored.add(new BsonDocument("_id", new BsonInt32(min))
+                            .append("min", bound(min))
+                            .append("max", bound(max))
+                            .append("tag", new BsonString("z" + random.nextInt(2))));
                 }
             }
             Namespace namespace = new Namespace("d", "c");
@@ -59,7 +63,9 @@ class TenantZonesTest {
                     moved.add(tenant);
                 }
                 for (int point = 0; point < 4 * TENANTS; point++) {
-                    assertThat(zonesAt(zones, point)).as("seed %d", seed).isEqualTo(moved.contains(point / 4) ? List.of("own" + point / 4) : zonesAt(before, point));
+                    assertThat(zonesAt(zones, point))
+                            .as("seed %d", seed)
+                            .isEqualTo(moved.contains(point / 4) ? List.of("own" + point / 4) : zonesAt(before, point));
                 }
             }
             moved.forEach(tenant -> zones.release(new BsonInt32(tenant)));
@@ -72,7 +78,10 @@ class TenantZonesTest {
             delimiter = '|',
             quoteCharacter = '`',
             value = {
-                "'a' | 'a '", "5 | 5.5", "-1 | 0", "0 | 0.001",
+                "'a' | 'a '",
+                "5 | 5.5",
+                "-1 | 0",
+                "0 | 0.001",
                 "NumberLong('9007199254740993') | NumberLong('9007199254740994')",
                 "ObjectId('0000000000000000000000ff') | ObjectId('000000000000000000000100')",
                 "UUID('00000000-0000-4000-8000-0000000000ff') | UUID('00000000-0000-4000-8000-000000000100')"
@@ -80,6 +89,8 @@ class TenantZonesTest {
     void aRangeEndsBeforeTheNextTenant(String tenant, String next) {
         BsonDocument values = BsonDocument.parse("{tenant: " + tenant + ", next: " + next + "}");
         BsonValue end = TenantRanges.successor(values.get("tenant"));
-        assertThat(KeyString.of(end)).isGreaterThan(KeyString.of(values.get("tenant"))).isLessThanOrEqualTo(KeyString.of(values.get("next")));
+        assertThat(KeyString.of(end))
+                .isGreaterThan(KeyString.of(values.get("tenant")))
+                .isLessThanOrEqualTo(KeyString.of(values.get("next")));
     }
 }
