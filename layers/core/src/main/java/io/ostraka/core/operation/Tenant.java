@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
 import java.util.Locale;
+import java.util.Objects;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -48,7 +49,7 @@ public final class Tenant {
 
     /** Reads the fields that {@link #toBson} writes. */
     public static Tenant parse(BsonDocument fields) {
-        return new Tenant(fields.getString("db").getValue(), fields.get("tenant"));
+        return new Tenant(fields.getString("db").getValue(), Objects.requireNonNull(fields.get("tenant")));
     }
 
     public BsonDocument toBson() {

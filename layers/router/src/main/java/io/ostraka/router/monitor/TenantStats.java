@@ -109,7 +109,7 @@ final class TenantStats {
             throw ErrorCode.UNAUTHORIZED.because(
                     "not authorized to list the tenants of '%s', which needs find on that database", database);
         }
-        return Map.of(database, configured.require(database));
+        return new TreeMap<>(Map.of(database, configured.require(database)));
     }
 
     private Document describe(Tenant tenant, TenantUsage.Report usage, boolean partial) {

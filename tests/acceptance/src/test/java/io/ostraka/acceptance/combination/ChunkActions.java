@@ -10,9 +10,12 @@ import java.util.List;
 import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 
 /** The actions that split, merge and move chunks, by hand or through the balancer. */
 final class ChunkActions {
@@ -42,6 +45,8 @@ final class ChunkActions {
                     "addShardToZone removeShardFromZone updateZoneKeyRange",
                     SHARDED,
                     ChunkActions::balanceZone),
+            new Action(
+                    "move a tenant", 2, "configureTenants moveTenant releaseTenant", SHARDED, ChunkActions::moveTenant),
             new Action("balance", 3, "balancerStart balancerStop", ALWAYS, ChunkActions::balance));
 
     private ChunkActions() {}
@@ -154,6 +159,37 @@ final class ChunkActions {
         if (cluster.attempt("admin", json(range, turn.slot(), chunk.get("min"), chunk.get("max"), "'" + ZONE + "'"))) {
             balance(turn);
             cluster.admin(json(range, turn.slot(), chunk.get("min"), chunk.get("max"), "null"));
+        }
+        cluster.admin(json("{removeShardFromZone: '%s', zone: '%s'}", shard, ZONE));
+    }
+
+    /** Takes a field of the shard key for the tenant, moves one of its values to a zone or a shard, and releases it again. */
+    private static void moveTenant(Turn turn) {
+        Cluster cluster = turn.cluster();
+        String field =
+                turn.pick(List.copyOf(turn.collection().shardKey.orElseThrow().keySet()));
+        BsonValue tenant = turn.collection()
+                .sample(turn.random())
+                .map(document -> document.get(field))
+                .filter(value -> value.isNumber() || value.isString())
+                .orElse(new BsonInt32(1));
+        if (!cluster.attempt("admin", json("{configureTenants: '%s', field: '%s'}", turn.database(), field))) {
+            return;
+        }
+        BsonArray others = new BsonArray(Slot.ALL.stream()
+                .filter(slot -> !slot.equals(turn.slot())
+                        && turn.on(slot).database().equals(turn.database())
+                        && turn.on(slot).exists())
+                .map(slot -> new BsonString(turn.on(slot).name()))
+                .toList());
+        String shard = turn.anyShard();
+        BsonDocument move = turn.random().nextBoolean()
+                ? json("{moveTenant: '%s', toZone: '%s'}", turn.database(), ZONE)
+                : json("{moveTenant: '%s', toShard: '%s'}", turn.database(), shard);
+        cluster.admin(json("{addShardToZone: '%s', zone: '%s'}", shard, ZONE));
+        if (cluster.attempt("admin", move.append("tenant", tenant).append("skip", others))) {
+            balance(turn);
+            cluster.admin(json("{releaseTenant: '%s'}", turn.database()).append("tenant", tenant));
         }
         cluster.admin(json("{removeShardFromZone: '%s', zone: '%s'}", shard, ZONE));
     }

@@ -9,8 +9,8 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.acceptance.tenants.MarkedTenant;
 import java.nio.file.Path;
+import java.time.Instant;
 import java.util.ArrayList;
-import java.util.Date;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -51,7 +51,7 @@ class HostErasureTest {
                     return admin.config("sampledQueries").countDocuments() > 0;
                 });
                 hosts.stop(2);
-                Date deleted = tenant.delete();
+                Instant deleted = tenant.delete();
                 admin.run("{setClusterParameter: {deletedDataRetention: {seconds: 16}}}");
 
                 Document held = admin.run("{erasureStatus: 1}");

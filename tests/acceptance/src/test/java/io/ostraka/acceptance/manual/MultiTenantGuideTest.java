@@ -15,7 +15,7 @@ import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
 
-/** Runs the shell blocks of the multi-tenant guide, and goes back once on the way. Linux namespaces keep its ports private and end its servers. */
+/** Runs the shell blocks of two guides. Linux namespaces keep their ports private and end their servers. */
 @Tag("long")
 @Timeout(600)
 class MultiTenantGuideTest {
@@ -27,16 +27,28 @@ class MultiTenantGuideTest {
             """;
 
     @Test
-    void theGuidePrintsWhatItShows(@TempDir Path directory) throws Exception {
+    void aTenantIsSeenLimitedMovedAndErased(@TempDir Path directory) throws Exception {
+        assertThat(run(Files.readString(Path.of("../../docs/guides/multi-tenant.md")), directory))
+                .contains("on its shard");
+    }
+
+    @Test
+    void aReplicaSetGrowsAndGoesBackOnceOnTheWay(@TempDir Path directory) throws Exception {
+        String page = Files.readString(Path.of("../../docs/guides/growing-a-replica-set.md"));
+        String path = page.substring(0, page.indexOf("## 5."))
+                + page.substring(page.indexOf("## Go back"))
+                + page.substring(page.indexOf("## 3."), page.indexOf("## Go back"));
+        assertThat(run(path, directory))
+                .contains("The best key is {tenant: 1, _id: 1}", "Shard west", "app 127.0.0.1 desk.tickets");
+    }
+
+    /** Checks that a guide prints what it shows, and returns its output. */
+    private static String run(String path, Path directory) throws Exception {
         Clients.assumePresent();
         Assumptions.assumeTrue(new ProcessBuilder("sh", "-c", ISOLATED + " ip link set lo up")
                         .start()
                         .waitFor()
                 == 0);
-        String page = Files.readString(Path.of("../../docs/guides/multi-tenant.md"));
-        String path = page.substring(0, page.indexOf("## 5."))
-                + page.substring(page.indexOf("## Go back"))
-                + page.substring(page.indexOf("## 3."), page.indexOf("## Go back"));
         List<String> command = new ArrayList<>(List.of(ISOLATED.split(" ", -1)));
         command.addAll(List.of("bash", "-ec", PRELUDE + String.join("", blocks(path, "sh")), "guide"));
         command.addAll(ChildProcess.command(ChildProcess.classPath(), "io.ostraka.server.cli.Main"));
@@ -52,9 +64,8 @@ class MultiTenantGuideTest {
             int status = shell.waitFor();
             String output = Files.readString(log);
             assertThat(status).as("%s", output).isZero();
-            assertThat(output)
-                    .contains("The best key is {tenant: 1, _id: 1}", "Shard west", "app 127.0.0.1 desk.tickets");
             assertThat(output).containsSubsequence(blocks(path, "text"));
+            return output;
         } finally {
             shell.destroyForcibly().waitFor();
         }

@@ -56,6 +56,8 @@ class AuthorizationMatrixTest {
             "clusterManager enableSharding",
             "getFreeMonitoringStatus getDatabaseVersion",
             "clusterMonitor backup searchCoordinator",
+            "tenantStats",
+            "readAnyDatabase readWriteAnyDatabase backup",
             "listHosts",
             "clusterManager clusterMonitor searchCoordinator",
             "moveTenant releaseTenant rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",

@@ -12,7 +12,7 @@ import io.ostraka.acceptance.support.MarkedFiles;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Date;
+import java.time.Instant;
 import java.util.List;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -48,7 +48,7 @@ class ErasureTest {
             assertThat(MarkedFiles.with(directory, MarkedTenant.MARKER))
                     .anyMatch(file -> file.toString().endsWith(".sst"));
             Path damaged = Files.createDirectory(directory.resolve("ostraka.damaged"));
-            Date deleted;
+            Instant deleted;
             try (MongoCursor<Document> open =
                     saas.getCollection("users").find().batchSize(1).cursor()) {
                 open.next();

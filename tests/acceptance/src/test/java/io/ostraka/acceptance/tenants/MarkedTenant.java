@@ -11,6 +11,7 @@ import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import java.time.Duration;
+import java.time.Instant;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -58,7 +59,7 @@ public record MarkedTenant(MongoClient client) {
         collection("users").updateOne(Filters.eq("_id", OTHER), Updates.set("friend", MARKER));
         collection("readings")
                 .insertMany(IntStream.range(0, 1_000)
-                        .mapToObj(i -> new Document("t", new Date(i))
+                        .mapToObj(i -> new Document("t", Instant.ofEpochMilli(i))
                                 .append("sensor", 1)
                                 .append("tenant", i % 100 == 0 ? MARKER : OTHER))
                         .toList());
@@ -71,23 +72,24 @@ public record MarkedTenant(MongoClient client) {
     }
 
     /** Returns a time after the deletion. */
-    public Date delete() {
+    public Instant delete() {
         COLLECTIONS.forEach(name -> assertThat(collection(name)
                         .deleteMany(Filters.eq("tenant", MARKER))
                         .getDeletedCount())
                 .isPositive());
         collection("users").updateOne(Filters.eq("_id", OTHER), Updates.unset("friend"));
         collection("dropped").drop();
-        return new Date();
+        return Instant.now();
     }
 
-    public void awaitErased(Date deleted) {
+    public void awaitErased(Instant deleted) {
         Admin admin = new Admin(client);
         AtomicReference<Document> last = new AtomicReference<>();
         try {
             Awaiting.await(Duration.ofMinutes(2), () -> {
                 last.set(admin.run("{erasureStatus: 1}"));
-                return last.get().get("erasedBefore", new Date(0)).after(deleted);
+                return last.get().get("erasedBefore") instanceof Date time
+                        && time.toInstant().isAfter(deleted);
             });
         } catch (AssertionError late) {
             throw new AssertionError("The data was not erased: " + last.get(), late);

@@ -58,6 +58,7 @@ class TenantTest {
         cluster.close();
     }
 
+    @SuppressWarnings("AnnotateFormatMethod")
     private Document run(String command, Object... values) {
         return admin.run(String.format(Locale.ROOT, command, values));
     }

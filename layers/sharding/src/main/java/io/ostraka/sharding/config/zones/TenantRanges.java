@@ -232,7 +232,7 @@ final class TenantRanges {
             min.put(key.fields().get(i), key.boundValue(i, value));
         }
         String name = key.fields().get(prefix.size());
-        BsonValue value = min.get(name);
+        BsonValue value = key.boundValue(prefix.size(), tenant.value());
         BsonValue next = key.isHashed(prefix.size()) && value.asInt64().getValue() < Long.MAX_VALUE
                 ? new BsonInt64(value.asInt64().getValue() + 1)
                 : successor(value);

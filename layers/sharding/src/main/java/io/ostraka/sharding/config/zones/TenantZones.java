@@ -64,7 +64,7 @@ final class TenantZones {
     private BsonDocument takeNeighbor(BsonDocument released, String side, String facing) {
         Optional<BsonDocument> neighbor = rows.stream()
                 .filter(row -> !row.containsKey(TENANT)
-                        && row.get("tag").equals(released.get(FORMER_ZONE))
+                        && row.getString("tag").equals(released.getString(FORMER_ZONE))
                         && compare(bound(row, facing), bound(released, side)) == 0)
                 .findFirst();
         neighbor.ifPresent(rows::remove);
