@@ -3,8 +3,8 @@ package io.ostraka.command.admin;
 import static io.ostraka.core.error.ErrorCode.USER_WRITES_BLOCKED;
 
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.sampling.AnalyzerSettings;
-import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;

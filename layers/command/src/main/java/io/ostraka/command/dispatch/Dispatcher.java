@@ -6,7 +6,6 @@ import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSAC
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
-import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;

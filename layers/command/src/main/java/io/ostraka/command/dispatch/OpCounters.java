@@ -1,6 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.command.tenant.TenantUsage;
 import io.ostraka.core.bson.Counts;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;

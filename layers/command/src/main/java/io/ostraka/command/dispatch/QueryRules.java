@@ -1,6 +1,5 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;

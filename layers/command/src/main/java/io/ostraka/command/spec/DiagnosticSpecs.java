@@ -76,8 +76,7 @@ public final class DiagnosticSpecs {
     public static final CommandSpec<Fields> SHARD_KEY_REPORT =
             CommandSpec.of("shardKeyReport", admin("inprog", CONTROL)).with(NAMES_NAMESPACE);
 
-    public static final CommandSpec<Fields> ERASURE_STATUS =
-            CommandSpec.of("erasureStatus", admin("serverStatus", CONTROL));
+    public static final CommandSpec<Fields> ERASURE_STATUS = CommandSpec.of("erasureStatus", admin("inprog", CONTROL));
     public static final CommandSpec<Fields> ZONE_VIOLATIONS =
             CommandSpec.of("zoneViolations", admin("inprog", CONTROL));
 

@@ -17,7 +17,7 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.node.write.WriteUnits;
-import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.Engine;
 import io.ostraka.storage.StorageFailure;
 import java.io.IOException;
@@ -32,6 +32,8 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Function;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
@@ -67,7 +69,7 @@ public final class Erasure implements Task.Step {
             Engine engine,
             StateMachine machine,
             Snapshots snapshots,
-            ReplicaSet set,
+            Replication replication,
             WriteUnits units,
             AtomicWrite writer,
             PlacementGuard guard,
@@ -78,6 +80,13 @@ public final class Erasure implements Task.Step {
             Function<Snapshot, Map<ErasureHold, Long>> transfers,
             Supplier<Optional<Duration>> retention,
             LongSupplier historySeconds) {}
+
+    /** A member's part in its replica set. {@code requestNoop} makes the primary write a no-op. */
+    public record Replication(
+            BooleanSupplier isPrimary,
+            Supplier<Optional<RaftGroup>> raft,
+            Path raftDirectory,
+            Consumer<Operation> requestNoop) {}
 
     /** The result of the passes, which holds only for the store that they ran on. A resync replaces that store. */
     private record Status(int store, long erasedBeforeMillis, List<BsonDocument> holds) {}
@@ -130,7 +139,7 @@ public final class Erasure implements Task.Step {
     }
 
     private void expireAsPrimary(Duration retention, Operation operation) {
-        if (parts.set().group().leadership().isEmpty()) {
+        if (!parts.replication().isPrimary().getAsBoolean()) {
             return;
         }
         ErasureMarks marks = ErasureMarks.read(parts.snapshots());

@@ -4,7 +4,6 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.node.view.Snapshots;
-import io.ostraka.replicaset.RaftFolder;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.storage.StoreEraser;
 import java.io.IOException;
@@ -82,7 +81,7 @@ final class ErasurePass {
         awaitDeletion(ErasureHold.BACKUP, directory.resolve("ostraka.checkpoints"), ".*");
         awaitDeletion(ErasureHold.DAMAGED, directory, "ostraka\\.damaged.*");
         awaitDeletion(ErasureHold.DIVERGED, directory, "ostraka\\.diverged-.*");
-        for (Path group : Directories.list(RaftFolder.of(directory), "[0-9a-f-]{36}")) {
+        for (Path group : Directories.list(parts.replication().raftDirectory(), "[0-9a-f-]{36}")) {
             awaitDeletion(ErasureHold.RAFT_LOG, group.resolve("tmp"), ".*");
             awaitDeletion(ErasureHold.RAFT_LOG, group.resolve("sm"), "checkpoint_.*");
         }
@@ -94,13 +93,15 @@ final class ErasurePass {
     }
 
     private boolean discardLog(Operation operation) {
-        Optional<RaftGroup> raft = parts.set().raft();
+        Optional<RaftGroup> raft = parts.replication().raft().get();
         try {
             return raft.isEmpty()
                     || !raft.get().log().end().incarnation().equals(mark.incarnation())
                     || raft.get()
                             .log()
-                            .discardThrough(mark.index(), () -> parts.set().askForNoop(operation));
+                            .discardThrough(
+                                    mark.index(),
+                                    () -> parts.replication().requestNoop().accept(operation));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -240,7 +240,7 @@ public final class Member implements AutoCloseable {
                 () -> owner.isPresent()
                         ? OptionalLong.of(0)
                         : rules.all().parameters().historyWindowSeconds(),
-                this::deletedDataRetention);
+                rules::deletedDataRetention);
         maintenance = new DiskMaintenance(
                 engine,
                 machine,
@@ -665,10 +665,6 @@ public final class Member implements AutoCloseable {
 
     public MemberErasure erasure() {
         return erasure;
-    }
-
-    Optional<Duration> deletedDataRetention() {
-        return rules.all().parameters().deletedDataRetention();
     }
 
     public StoredRules rules() {

@@ -10,6 +10,7 @@ import io.ostraka.node.erasure.ErasureHold;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.replicaset.RaftFolder;
 import java.time.Duration;
 import java.util.Map;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -37,7 +38,11 @@ public final class MemberErasure {
                 member.engine(),
                 machine,
                 member.snapshots(),
-                member.set(),
+                new Erasure.Replication(
+                        member::isLeader,
+                        member.set()::raft,
+                        RaftFolder.of(settings.folder()),
+                        member.set()::askForNoop),
                 member.writeUnits(),
                 member.atomicWrite(),
                 settings.guard(),
@@ -46,7 +51,7 @@ public final class MemberErasure {
                 member.profiles(),
                 member.background(),
                 snapshot -> transfers.apply(snapshot),
-                member::deletedDataRetention,
+                member.rules()::deletedDataRetention,
                 member.history()::windowSeconds));
     }
 
@@ -76,7 +81,7 @@ public final class MemberErasure {
     }
 
     void startIfEnabled() {
-        if (!started.get() && member.deletedDataRetention().isPresent() && started.compareAndSet(false, true)) {
+        if (!started.get() && member.rules().deletedDataRetention().isPresent() && started.compareAndSet(false, true)) {
             tasks.task("erasure").onPlatformThread().start(Trigger.NOW, erasure);
         }
     }

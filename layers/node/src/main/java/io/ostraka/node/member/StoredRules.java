@@ -4,8 +4,8 @@ import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.dispatch.WriteBlock;
-import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.KeyString;
@@ -18,6 +18,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.storage.RecordWatch;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
@@ -179,5 +180,9 @@ public final class StoredRules implements QueryRules {
     @Override
     public TenantFields tenants() {
         return all().tenants();
+    }
+
+    Optional<Duration> deletedDataRetention() {
+        return all().parameters().deletedDataRetention();
     }
 }

@@ -2,10 +2,10 @@ package io.ostraka.router.gather;
 
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.QueryRules;
+import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.command.sampling.AnalyzerSettings;
 import io.ostraka.command.spec.CrudSpecs;
-import io.ostraka.command.tenant.TenantFields;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;

@@ -39,29 +39,24 @@ class AuthorizationMatrixTest {
             .toList();
     private static final Set<String> LOGIN_COMMANDS = Set.of("authenticate", "logout", "saslContinue", "saslStart");
     /** Commands that MongoDB 8.0 Community lacks or that would disturb the run, with the only roles that may run them. */
-    private static final Map<String, String> UNRECORDED = Map.of(
-            "backupCheckpoint backupLease backupProgress backupReadFile backupReadLog backupTopology",
-            "backup",
-            "shutdown",
-            "hostManager",
-            "logApplicationMessage",
-            "hostManager clusterManager",
-            "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic erasureStatus getDiagnosticData keyHeatMap listDirectShardClients shardKeyReport zoneViolations",
-            "clusterMonitor searchCoordinator",
-            "createSearchIndexes updateSearchIndex",
-            "dbAdminAnyDatabase readWriteAnyDatabase restore",
-            "dropSearchIndex",
-            "dbAdminAnyDatabase readWriteAnyDatabase",
-            "configureTenants setShardKey",
-            "clusterManager enableSharding",
-            "getFreeMonitoringStatus getDatabaseVersion",
-            "clusterMonitor backup searchCoordinator",
-            "tenantStats",
-            "readAnyDatabase readWriteAnyDatabase backup",
-            "listHosts",
-            "clusterManager clusterMonitor searchCoordinator",
-            "moveTenant releaseTenant rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
-            "clusterManager");
+    private static final Map<String, String> UNRECORDED = Map.ofEntries(
+            Map.entry(
+                    "backupCheckpoint backupLease backupProgress backupReadFile backupReadLog backupTopology",
+                    "backup"),
+            Map.entry("shutdown", "hostManager"),
+            Map.entry("logApplicationMessage", "hostManager clusterManager"),
+            Map.entry(
+                    "broadcastQueries chunkMap clusterOperations clusterOverview clusterResources clusterTraffic erasureStatus getDiagnosticData keyHeatMap listDirectShardClients shardKeyReport zoneViolations",
+                    "clusterMonitor searchCoordinator"),
+            Map.entry("createSearchIndexes updateSearchIndex", "dbAdminAnyDatabase readWriteAnyDatabase restore"),
+            Map.entry("dropSearchIndex", "dbAdminAnyDatabase readWriteAnyDatabase"),
+            Map.entry("configureTenants setShardKey", "clusterManager enableSharding"),
+            Map.entry("getFreeMonitoringStatus getDatabaseVersion", "clusterMonitor backup searchCoordinator"),
+            Map.entry("tenantStats", "readAnyDatabase readWriteAnyDatabase backup searchCoordinator __queryableBackup"),
+            Map.entry("listHosts", "clusterManager clusterMonitor searchCoordinator"),
+            Map.entry(
+                    "moveTenant releaseTenant rejoinCluster removeHost commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
+                    "clusterManager"));
 
     @TempDir
     Path directory;

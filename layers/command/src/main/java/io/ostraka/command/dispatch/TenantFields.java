@@ -1,7 +1,5 @@
-package io.ostraka.command.tenant;
+package io.ostraka.command.dispatch;
 
-import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;

@@ -1,8 +1,7 @@
-package io.ostraka.command.tenant;
+package io.ostraka.command.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
-import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Tenant;
 import java.util.Map;

@@ -1,8 +1,5 @@
-package io.ostraka.command.tenant;
+package io.ostraka.command.dispatch;
 
-import io.ostraka.command.dispatch.Command;
-import io.ostraka.command.dispatch.CommandRequirements;
-import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.time.Clock;
 import java.util.Comparator;

@@ -1,4 +1,4 @@
-package io.ostraka.command.tenant;
+package io.ostraka.command.dispatch;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
