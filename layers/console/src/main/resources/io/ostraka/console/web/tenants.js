@@ -22,7 +22,9 @@ function ranking(tenants, { field, heading, note }) {
     .map((tenant) => [
       element("code", tenant.label),
       tenant.db,
-      ...MEASURES.map((each) => `${tenant.estimated.includes(each.field) ? "about " : ""}${each.format(tenant[each.field])}`),
+      ...MEASURES.map(
+        (each) => `${tenant.estimated.includes(each.field) ? "about " : ""}${each.format(tenant[each.field])}`,
+      ),
     ]);
   return card(
     `Most ${heading.toLowerCase()}`,
