@@ -84,7 +84,7 @@ mkdir -p "$dist"
 echo 'ostraka: writing the archives' >&2
 copy_program
 copy_licenses
-version=$(OSTRAKA_JAVA_HOME=$JAVA_HOME "$stage/bin/ostraka" version | awk '{ print $3 }')
+version=$(OSTRAKA_JAVA_HOME=$JAVA_HOME "$stage/bin/ostraka" version | awk 'NR == 1 { print $3 }')
 archive "ostraka-$version-portable"
 
 [ $# -eq 0 ] || exit 0

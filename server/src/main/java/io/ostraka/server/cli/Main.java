@@ -95,6 +95,7 @@ public final class Main {
             case "mongod", "mongos", "start" -> new ServerCommand(console, command).run(arguments);
             case "version", "--version" -> {
                 console.out().println(version("ostraka"));
+                console.out().println("Java " + Runtime.version());
                 yield ExitCode.CLEAN;
             }
             case "help", "--help", "-h" -> {

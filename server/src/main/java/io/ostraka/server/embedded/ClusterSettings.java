@@ -18,12 +18,12 @@ import java.util.function.Consumer;
  * @param routers how many routers
  * @param chunkMegabytes the chunk size, if it is to be set; otherwise what is set in the cluster
  * @param port of the first router, 0 for any; further routers, the config server and the shards have the ports after it
- * @param folder where the data lies; empty for a temporary folder that goes on close
+ * @param folder the data directory; empty for a temporary one, which is deleted when the cluster closes
  * @param bindIps addresses listened on
  * @param inMemory whether the cluster's processes reach each other without sockets
  * @param balancerIdle pause between rounds of the balancer that found nothing to do
- * @param orphanDelay how long orphaned documents stay. The default, an hour and a nanosecond, stands for as long as
- *     the snapshot history needs them.
+ * @param orphanDelay how long orphaned documents stay after a migration. Unless it is changed from the value in
+ *     {@link #DEFAULT}, they stay for as long as the snapshot history needs them.
  * @param memoryBytes memory of the storage engines together, outside the heap
  * @param slowMillis operations that took longer are logged
  * @param authentication present if clients must authenticate

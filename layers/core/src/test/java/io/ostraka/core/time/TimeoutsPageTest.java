@@ -18,7 +18,7 @@ class TimeoutsPageTest {
             A wait ends at its limit below. An operation's waits also end at its `maxTimeMS`, and at `killOp` or a client \
             disconnect, on the router and on the shards. Of these, only `maxTimeMS` ends a wait for the config servers' reply.
 
-            Generated from `Timeouts.java`: run `TimeoutsPageTest` with `-Dtimeouts.write=true` to update this page.
+            <!-- Generated: run TimeoutsPageTest with -Dtimeouts.write=true. -->
             """;
 
     /** Each heading with the first entry under it. */

@@ -92,7 +92,7 @@ class CompatibilityTest {
         Map<String, TreeSet<String>> reasons = lists("/mongodb-8.0-reasons.txt");
         StringBuilder text = new StringBuilder();
         text.append(
-                        "# Compatibility\n\nGenerated from the command and operator tables by `CompatibilityTest`; do not edit. ")
+                        "# Commands and operators\n\n<!-- Generated: run CompatibilityTest with -Dcompatibility.write=true. -->\n\n")
                 .append("Unsupported names return an error; the tables say why.\n");
         // Routers and members both have it if test commands are enabled, which they are not in the shared cluster.
         router.add("configureFailPoint");

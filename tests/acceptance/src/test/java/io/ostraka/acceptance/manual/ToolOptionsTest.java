@@ -29,7 +29,7 @@ class ToolOptionsTest {
     @Test
     void thePageMatchesTheHelpOfEachCommand() throws IOException {
         StringBuilder page = new StringBuilder(
-                "# Options of the tools\n\nGenerated from `ostraka COMMAND --help` by `ToolOptionsTest`; do not edit. "
+                "# Options of the tools\n\n<!-- Generated: run ToolOptionsTest with -Dmanual.write=true. -->\n\n"
                         + "The servers have [their own page](options.md).\n");
         for (String command : COMMANDS) {
             page.append("\n## ostraka ")

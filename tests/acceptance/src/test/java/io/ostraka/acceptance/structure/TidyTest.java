@@ -104,8 +104,8 @@ class TidyTest {
     void theOptionsPageIsTheTable() throws IOException {
         Path page = ROOT.resolve("docs/reference/options.md");
         String should =
-                "# Options of start, mongod and mongos\n\nGenerated from `server/src/main/resources/io/ostraka/server/options/options.tsv`; "
-                        + "`TidyTest` checks this page and writes the current version to `tests/acceptance/target/options.md`.\n\n"
+                "# Options of start, mongod and mongos\n\n<!-- Generated from `server/src/main/resources/io/ostraka/server/options/options.tsv`; "
+                        + "`TidyTest` checks this page and writes the current version to `tests/acceptance/target/options.md`. -->\n\n"
                         + OptionTable.markdown();
         Files.writeString(Path.of("target/options.md"), should, StandardCharsets.UTF_8);
         assertThat(Files.exists(page) ? Files.readString(page, StandardCharsets.UTF_8) : "")

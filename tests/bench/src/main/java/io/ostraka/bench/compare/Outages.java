@@ -1,5 +1,6 @@
 package io.ostraka.bench.compare;
 
+import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
 import com.mongodb.MongoSocketException;
 import com.mongodb.MongoTimeoutException;
@@ -70,6 +71,7 @@ record Outages(MongoClient bystander, MongoClient crowd, MongoClient otherShard,
         besideTransaction("a waiting index", () -> data(crowd, "locks").createIndex(new Document("n", 1)));
         besideStuckShard();
         besideScans();
+        besideTenant();
         RetryStorm.run(() -> data(crowd, "large")
                 .find(Document.parse(sizes.scan()))
                 .maxTime(1, TimeUnit.SECONDS)
@@ -155,6 +157,65 @@ record Outages(MongoClient bystander, MongoClient crowd, MongoClient otherShard,
             LockSupport.parkNanos(Duration.ofSeconds(3).toNanos());
             report("A report beside scans", reportAlone, millis(report, Duration.ofSeconds(4)));
             report("A point read beside scans", readAlone, millis(read, Duration.ofSeconds(2)));
+        }
+    }
+
+    /** The tenants are the values of {@code tags}. Both run the same scan, of the same collection. */
+    private void besideTenant() {
+        if (!trackTenants(true)) {
+            return;
+        }
+        data(bystander, "large")
+                .insertMany(IntStream.range(0, sizes.documents() / 10)
+                        .mapToObj(id ->
+                                new Document("tags", "small").append("n", id).append("text", "ticket"))
+                        .toList());
+        data(bystander, "large").createIndex(new Document("tags", 1));
+        Runnable small = () -> data(bystander, "large")
+                .find(Document.parse(sizes.scan()).append("tags", "small"))
+                .first();
+        Runnable large = () -> data(crowd, "large")
+                .find(Document.parse(sizes.scan()).append("tags", "a0"))
+                .first();
+        var _ = millis(small, Duration.ofSeconds(3));
+        List<Double> alone = millis(small, Duration.ofSeconds(2));
+        try (Crowd _ = new Crowd(sizes.clients(), large)) {
+            LockSupport.parkNanos(Duration.ofSeconds(3).toNanos());
+            report("A tenant's scan beside another tenant's", alone, millis(small, Duration.ofSeconds(4)));
+        }
+        Runnable read = () -> data(bystander, "large")
+                .find(new Document("_id", 7).append("tags", "a0"))
+                .first();
+        var _ = millis(read, Duration.ofSeconds(10));
+        List<Double> ratios = new ArrayList<>();
+        for (int round = 0; round < 21; round++) {
+            var _ = trackTenants(true);
+            int tracked = millis(read, Duration.ofMillis(500)).size();
+            var _ = trackTenants(false);
+            ratios.add((double) tracked / millis(read, Duration.ofMillis(500)).size());
+        }
+        Collections.sort(ratios);
+        System.out.printf(
+                Locale.ROOT,
+                "  Point reads with tenants, as a share of those without: median %.2f, quartiles %.2f and %.2f%n",
+                ratios.get(10),
+                ratios.get(5),
+                ratios.get(15));
+        data(bystander, "large").deleteMany(new Document("tags", "small"));
+        data(bystander, "large").dropIndexes();
+    }
+
+    /** Returns false if the server has no tenants. */
+    private boolean trackTenants(boolean tracked) {
+        try {
+            ProcessCluster.admin(
+                    bystander, "{configureTenants: 'large', " + (tracked ? "field: 'tags'}" : "enabled: false}"));
+            return true;
+        } catch (MongoCommandException e) {
+            if (!e.getErrorCodeName().equals("CommandNotFound")) {
+                throw e;
+            }
+            return false;
         }
     }
 
