@@ -28,9 +28,13 @@ class ToolOptionsTest {
 
     @Test
     void thePageMatchesTheHelpOfEachCommand() throws IOException {
-        StringBuilder page = new StringBuilder(
-                "# Options of the tools\n\n<!-- Generated: run ToolOptionsTest with -Dmanual.write=true. -->\n\n"
-                        + "The servers have [their own page](options.md).\n");
+        StringBuilder page = new StringBuilder("""
+                # Options of the tools
+
+                <!-- Generated: run ToolOptionsTest with -Dmanual.write=true. -->
+
+                The servers have [their own page](options.md).
+                """);
         for (String command : COMMANDS) {
             page.append("\n## ostraka ")
                     .append(command)
