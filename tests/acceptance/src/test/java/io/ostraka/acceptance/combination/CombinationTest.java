@@ -34,6 +34,7 @@ class CombinationTest {
             "moveChunk",
             "movePrimary",
             "moveCollection",
+            "moveTenant",
             "reshardCollection",
             "removeShard",
             "createIndexes",
