@@ -16,11 +16,13 @@ import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.command.collection.CreateCommand;
 import io.ostraka.node.view.Snapshots;
 import java.nio.ByteBuffer;
+import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonBinary;
 import org.bson.BsonString;
 
@@ -31,6 +33,10 @@ import org.bson.BsonString;
  * <pre>{ applyOps: [ { op: "i" | "u" | "d" | "c" | "n", ns, o, o2?, ui? }, … ] }  →  { applied, results: [ true, … ] }</pre>
  */
 public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
+    private static final int MAX_RUN = 1_000;
+
+    private record Statement(String command, Namespace namespace, RawDocument body) {}
+
     private final Snapshots snapshots;
     private final CreateCommand create;
     private final InsertCommand insert;
@@ -61,15 +67,76 @@ public final class ApplyOpsCommand extends DeclaredCommand<List<RawDocument>> {
 
     @Override
     public RawDocument run(List<RawDocument> entries, Operation operation) {
-        for (int i = 0; i < entries.size(); i++) {
-            try {
+        AtomicInteger done = new AtomicInteger();
+        try {
+            while (done.get() < entries.size()) {
                 operation.checkAlive();
-                apply(new Fields("applyOps", "admin", entries.get(i), Map.of()), operation);
-            } catch (CommandException e) {
-                throw e.with(results(i + 1, i).toBson());
+                List<Statement> run = statementsFrom(entries, done.get());
+                if (run.isEmpty()) {
+                    apply(new Fields("applyOps", "admin", entries.get(done.get()), Map.of()), operation);
+                } else {
+                    String command = run.getFirst().command();
+                    new ReplayedWrites(commands, operation)
+                            .write(
+                                    command,
+                                    run.getFirst().namespace(),
+                                    command + "s",
+                                    run.stream().map(Statement::body).toList(),
+                                    done::addAndGet);
+                }
+                done.addAndGet(Math.max(1, run.size()));
             }
+        } catch (CommandException e) {
+            throw e.with(results(done.get() + 1, done.get()).toBson());
         }
         return results(entries.size(), entries.size());
+    }
+
+    /** Returns the next entries that one command can apply, so that they share a disk sync. */
+    private List<Statement> statementsFrom(List<RawDocument> entries, int first) {
+        List<Statement> run = new ArrayList<>();
+        for (RawDocument entry : entries.subList(first, Math.min(entries.size(), first + MAX_RUN))) {
+            Optional<Statement> next = statement(entry)
+                    .filter(each -> run.isEmpty()
+                            || (each.command().equals(run.getFirst().command())
+                                    && each.namespace().equals(run.getFirst().namespace())));
+            if (next.isEmpty()) {
+                break;
+            }
+            run.add(next.get());
+        }
+        return run;
+    }
+
+    /** Returns empty unless the entry is a valid write to an ordinary collection. */
+    private Optional<Statement> statement(RawDocument entry) {
+        Fields fields = new Fields("applyOps", "admin", entry, Map.of());
+        try {
+            Namespace namespace = Namespace.parse(fields.requiredString("ns"));
+            RawDocument object = fields.requiredDocument("o");
+            RawCursor id = object.find("_id");
+            if (namespace.collection().startsWith("system.")) {
+                return Optional.empty();
+            }
+            return switch (fields.requiredString("op")) {
+                case "i" ->
+                    Optional.ofNullable(id)
+                            .map(key -> new Statement(
+                                    "update",
+                                    namespace,
+                                    ReplayedWrites.updateStatement(
+                                            new RawBuilder().element(key).build(), object)));
+                case "u" ->
+                    Optional.of(new Statement(
+                            "update",
+                            namespace,
+                            ReplayedWrites.updateStatement(fields.requiredDocument("o2"), object)));
+                case "d" -> Optional.of(new Statement("delete", namespace, ReplayedWrites.deleteStatement(object)));
+                default -> Optional.empty();
+            };
+        } catch (CommandException reportedInItsTurn) {
+            return Optional.empty();
+        }
     }
 
     /** As in MongoDB, {@code applied} includes the entry that failed. */

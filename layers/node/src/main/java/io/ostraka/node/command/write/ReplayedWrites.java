@@ -13,6 +13,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.query.update.UpdateParser;
 import java.util.List;
 import java.util.Map;
+import java.util.function.IntConsumer;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -35,6 +36,10 @@ record ReplayedWrites(Map<String, Command<?>> commands, Operation operation) {
 
     /** Applies the {@code o} of an update entry: a replacement, a diff or update operators. */
     void update(Namespace namespace, RawDocument which, RawDocument object) {
+        write("update", namespace, "updates", List.of(updateStatement(which, object)));
+    }
+
+    static RawDocument updateStatement(RawDocument which, RawDocument object) {
         RawBuilder statement = new RawBuilder().put("q", which);
         RawCursor diff = object.find("diff");
         if (object.find("$v") == null) {
@@ -50,7 +55,11 @@ record ReplayedWrites(Map<String, Command<?>> commands, Operation operation) {
             }
             statement.close();
         }
-        write("update", namespace, "updates", List.of(statement.build()));
+        return statement.build();
+    }
+
+    static RawDocument deleteStatement(RawDocument key) {
+        return new RawBuilder().put("q", key).put("limit", 1).build();
     }
 
     void delete(Namespace namespace, List<RawDocument> keys) {
@@ -58,13 +67,15 @@ record ReplayedWrites(Map<String, Command<?>> commands, Operation operation) {
                 "delete",
                 namespace,
                 "deletes",
-                keys.stream()
-                        .map(key ->
-                                new RawBuilder().put("q", key).put("limit", 1).build())
-                        .toList());
+                keys.stream().map(ReplayedWrites::deleteStatement).toList());
     }
 
     private void write(String name, Namespace namespace, String field, List<RawDocument> statements) {
+        write(name, namespace, field, statements, _ -> {});
+    }
+
+    /** Runs statements in order. Before it throws a write error, it reports how many statements preceded that one. */
+    void write(String name, Namespace namespace, String field, List<RawDocument> statements, IntConsumer succeeded) {
         if (statements.isEmpty()) {
             return;
         }
@@ -81,6 +92,7 @@ record ReplayedWrites(Map<String, Command<?>> commands, Operation operation) {
         if (errors != null) {
             BsonDocument error =
                     errors.value().asArray().getFirst().asDocument().clone();
+            succeeded.accept(error.getNumber("index").intValue());
             error.remove("index");
             throw CommandException.fromReply(error);
         }
