@@ -1,5 +1,6 @@
 package io.ostraka.command.dispatch;
 
+import io.ostraka.wire.message.ClusterProtocol;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -20,7 +21,6 @@ public final class LogRedaction {
             "$clusterTime",
             "$configTime",
             "$db",
-            "$ostraka",
             "$readPreference",
             "allowDiskUse",
             "apiVersion",
@@ -70,6 +70,10 @@ public final class LogRedaction {
         return map(command, (name, value) -> {
             if (name.equals("explain") && value.isDocument()) {
                 return command(value.asDocument(), false);
+            }
+            if (name.equals("$ostraka") && value.isDocument()) {
+                return map(
+                        value.asDocument(), (key, field) -> key.equals(ClusterProtocol.TENANT) ? values(field) : field);
             }
             // The first field names the collection, the cursor or an index in nsInfo.
             boolean isTarget =

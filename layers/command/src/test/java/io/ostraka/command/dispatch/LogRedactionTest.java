@@ -11,6 +11,7 @@ class LogRedactionTest {
     @ValueSource(
             strings = {
                 "{update: 'c', updates: [{q: {name: %s}, u: {$set: {token: %s, tags: [%s]}}, multi: true}], let: {limit: %s}, $db: 'd'}",
+                "{find: 'c', filter: {tenant: %s}, $ostraka: {v: 1, tenant: {saas: %s}, user: 'app'}}",
                 "{explain: {find: 'c', filter: {sort: {$in: [%s]}}, sort: {a: -1}, limit: 5}, verbosity: 'queryPlanner'}",
                 "{bulkWrite: 1, ops: [{update: 0, filter: {a: %s}, updateMods: [{$set: {b: %s}}]}], nsInfo: [{ns: 'd.c'}]}",
                 "{aggregate: 'c', pipeline: [{$match: {a: %s}}, {$group: {_id: '$b', c: {$max: {$literal: %s}}}}, {$limit: 3}]}",
