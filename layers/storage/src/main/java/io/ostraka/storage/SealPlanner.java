@@ -11,6 +11,7 @@ import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Plans one {@link Seal} from a snapshot. No other seal of the ident may be applied until this one is. Single-use. */
 @NullMarked
@@ -95,7 +96,7 @@ public final class SealPlanner {
         Block next = blocks.ceiling(from);
         int room = maxRows;
         if (next != null && !Keys.precedes(from, next.firstKey(), false)) {
-            gather(changes, Keys.after(next.lastKey()), maxRows);
+            gather(changes, Keys.after(next.lastKey()), maxRows, next);
             if (changes.isEmpty() || !(thorough || repaysRewrite(changes, next))) {
                 skipped += changes.size();
                 return;
@@ -105,7 +106,7 @@ public final class SealPlanner {
             next = blocks.step(false);
         }
         byte[] end = KeyString.after(series);
-        gather(changes, next != null && Keys.precedes(next.firstKey(), end, false) ? next.firstKey() : end, room);
+        gather(changes, next != null && Keys.precedes(next.firstKey(), end, false) ? next.firstKey() : end, room, null);
         if (changes.isEmpty()) {
             return;
         }
@@ -141,8 +142,8 @@ public final class SealPlanner {
         return records ? store.from(SeriesKeys.series(RecordStore.recordId(key))) : store.start();
     }
 
-    /** Adds the loose rows before a bound, except those that are too large for a block. */
-    private void gather(List<Block.Entry> changes, byte[] end, int limit) {
+    /** Adds the loose rows before a bound. One that is too large stays loose, and only removes its old version from the block. */
+    private void gather(List<Block.Entry> changes, byte[] end, int limit, @Nullable Block block) {
         long maxBytes = bytes + BLOCK_BYTES;
         for (;
                 found && changes.size() < limit && bytes < maxBytes && Keys.precedes(loose.key(), end, false);
@@ -155,6 +156,8 @@ public final class SealPlanner {
                             && entry.key().length <= RecordBlock.MAX_DOCUMENT_BYTES;
             if (fits || SealedIdents.isDeletionMarker(entry.value())) {
                 changes.add(entry);
+            } else if (block != null && Arrays.equals(block.key(block.rank(entry.key(), false)), entry.key())) {
+                changes.add(new Block.Entry(entry.key(), SealedIdents.deletionMarker()));
             } else {
                 skipped++;
             }

@@ -7,6 +7,8 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.column.SeriesKeys;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.storage.column.Block;
+import io.ostraka.storage.column.RecordBlock;
 import java.lang.ref.WeakReference;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -122,6 +124,38 @@ class SealTest {
         commit((batch, snapshot) -> model.keySet().forEach(key -> batch.delete(snapshot, family, key)));
         sealAll();
         assertNothingStored();
+    }
+
+    @Test
+    void aRowThatOutgrowsItsBlockLeavesNoOldVersionThere() {
+        prepare(Family.RECORDS);
+        sealAll();
+        byte[] large = new RawBuilder()
+                .put("v", "x".repeat(RecordBlock.MAX_DOCUMENT_BYTES))
+                .build()
+                .toByteArray();
+        List<byte[]> grown =
+                model.keySet().stream().filter(_ -> random.nextInt(20) == 0).toList();
+        commit((batch, _) -> grown.forEach(key -> {
+            model.put(key, large);
+            batch.put(Family.RECORDS, key, large);
+        }));
+
+        try (StoreSnapshot snapshot = engine.read()) {
+            commit(SealPlanner.plan(snapshot, store, store.start(), true).seal()::apply);
+        }
+
+        compareWithModel();
+        try (StoreSnapshot snapshot = engine.read();
+                StoredBlocks blocks = new StoredBlocks(snapshot, 7, false)) {
+            for (Block block = blocks.ceiling(store.start()); block != null; block = blocks.step(false)) {
+                assertThat(block.entries()).allMatch(entry -> Arrays.equals(entry.value(), model.get(entry.key())));
+            }
+            assertThat(SealPlanner.plan(snapshot, store, store.start(), true)
+                            .seal()
+                            .segments())
+                    .isEmpty();
+        }
     }
 
     private void assertNothingStored() {
