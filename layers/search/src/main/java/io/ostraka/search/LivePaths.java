@@ -13,7 +13,7 @@ import org.apache.lucene.util.Bits;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Finds out whether the dynamic fields of an index are mostly taken by paths that only deleted documents had. */
+/** Finds out whether dynamic fields of an index are taken by paths that only deleted documents had. */
 @NullMarked
 final class LivePaths {
     /** A rebuild must leave room for this many new paths, so that the next one is far away. */
@@ -40,6 +40,19 @@ final class LivePaths {
             live += all.seekExact(IndexFields.path(claimed.next())) && isLive(all, liveDocuments) ? 1 : 0;
         }
         return live <= MAX_LIVE_PATHS;
+    }
+
+    /** Whether the index has fields that are named after a path that no live document has. */
+    static boolean hasDeletedPath(IndexReader reader, DynamicFields fields) throws IOException {
+        Terms terms = MultiTerms.getTerms(reader, IndexFields.PATHS);
+        TermsEnum all = terms == null ? TermsEnum.EMPTY : terms.iterator();
+        Bits liveDocuments = MultiBits.getLiveDocs(reader);
+        for (String path : fields.paths()) {
+            if (!all.seekExact(IndexFields.path(path)) || !isLive(all, liveDocuments)) {
+                return true;
+            }
+        }
+        return false;
     }
 
     private static boolean isLive(TermsEnum term, @Nullable Bits liveDocuments) throws IOException {

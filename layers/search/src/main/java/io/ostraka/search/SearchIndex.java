@@ -72,7 +72,7 @@ final class SearchIndex {
     private Deadline nextCommit;
     private Deadline nextOpen;
     private Deadline nextPathCheck;
-    private boolean wantsRebuild;
+    private volatile boolean wantsRebuild;
 
     /** Opens no files yet. {@code unlocked} rings whenever a waiting search should try again. */
     SearchIndex(SearchParts parts, int ident, SearchIndexSpec spec, Signal unlocked) {
@@ -107,7 +107,7 @@ final class SearchIndex {
                 : directory(parts, ident, spec, false);
     }
 
-    /** Whether a rebuild would free dynamic fields that live documents need. Only for the background thread. */
+    /** Whether a rebuild would free dynamic fields that live documents need, or whose names must be erased. */
     boolean wantsRebuild() {
         return wantsRebuild;
     }
@@ -218,16 +218,22 @@ final class SearchIndex {
         return scanned || (applies && !open.checkpoint().position().equals(head));
     }
 
-    /** Takes a step of an erasure, and returns whether it has finished. */
+    /** Takes a step of an erasure, and returns whether it has finished. A rebuild finishes it by deleting these files. */
     boolean erase(SegmentEraser eraser) {
         writing.lock();
         try {
-            return feeder != null
-                    && published != null
-                    && failure == null
-                    && !parts.snapshots().files().isFrozen()
-                    && !isDiskFull()
-                    && eraser.advance(feeder, publish(feeder), path);
+            if (feeder == null
+                    || published == null
+                    || failure != null
+                    || wantsRebuild
+                    || parts.snapshots().files().isFrozen()
+                    || isDiskFull()
+                    || !eraser.advance(feeder, publish(feeder), path)) {
+                return false;
+            }
+            // Field names can be data too, and Lucene keeps them through every merge.
+            wantsRebuild = LivePaths.hasDeletedPath(publish(feeder), feeder.fields());
+            return !wantsRebuild;
         } catch (IOException | AlreadyClosedException e) {
             throw fail(e);
         } finally {

@@ -12,6 +12,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Date;
 import java.util.List;
 import java.util.concurrent.atomic.AtomicReference;
@@ -48,7 +49,8 @@ public record MarkedTenant(MongoClient client) {
             collection("notes")
                     .insertMany(IntStream.range(0, 200)
                             .mapToObj(i -> new Document("tenant", i == 0 ? tenant : OTHER)
-                                    .append("text", "note " + i + " " + (i == 0 ? tenant : "")))
+                                    .append("text", "note " + i + " " + (i == 0 ? tenant : ""))
+                                    .append("likes", new Document(i == 0 ? tenant : OTHER, 1)))
                             .toList());
             collection("users")
                     .insertOne(
@@ -67,8 +69,9 @@ public record MarkedTenant(MongoClient client) {
         database()
                 .runCommand(
                         Document.parse(
-                                "{createSearchIndexes: 'notes', indexes: [{name: 'default', definition: {mappings: {dynamic: false, fields: {text: {type: 'string'}, tenant: {type: 'token'}}}}}]}"));
-        Awaiting.await(() -> collection("notes").listSearchIndexes().first().getBoolean("queryable"));
+                                "{createSearchIndexes: 'notes', indexes: [{name: 'default', definition: {mappings: {dynamic: false, fields: {text: {type: 'string'}, tenant: {type: 'token'}}}}}, {name: 'all', definition: {mappings: {dynamic: true}}}]}"));
+        Awaiting.await(() -> collection("notes").listSearchIndexes().into(new ArrayList<>()).stream()
+                .allMatch(index -> index.getBoolean("queryable")));
     }
 
     /** Returns a time after the deletion. */
