@@ -149,7 +149,8 @@ public final class ShardServer implements AutoCloseable {
         CopyJobs jobs = new CopyJobs(term, clock, MoveLimits.DEFAULT, member.background(), parts.counters());
         CopyPeers peers = new CopyPeers(jobs, client, config);
         CopySource source = new CopySource(member.snapshots(), member.sessions(), member.writeUnits());
-        CopyTarget target = new CopyTarget(member.snapshots(), member.sessions(), member.mover(), member.writeUnits());
+        CopyTarget target = new CopyTarget(
+                member.snapshots(), member.sessions(), member.mover(), member.writeUnits(), member.erasure()::rejects);
         mover = new Mover(
                 jobs,
                 source,

@@ -5,6 +5,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.node.apply.RedoLog;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.CollectionTrait;
+import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.series.SeriesSealer;
 import io.ostraka.node.view.Snapshot;
 import java.time.Duration;
@@ -48,9 +49,11 @@ final class SharedCopies {
                 new SeriesSealer(parts.units(), parts.guard(), series, operation).runThoroughly(parts.background());
             }
         }
+        // A migration can still bring another shard's session records, until they expire.
+        long expired = start - SessionExpiry.lifetimeMillis(retention);
         long clearBefore = Math.max(
                 marks.newest().map(ErasureMarks.Mark::clearBeforeMillis).orElse(0L),
-                Math.min(start, Collections.min(since.values())));
+                Math.min(expired, Collections.min(since.values())));
         List<ErasureHold> holds = since.keySet().stream()
                 .filter(hold -> since.getOrDefault(hold, start) < start - retention.toMillis() / 2)
                 .toList();

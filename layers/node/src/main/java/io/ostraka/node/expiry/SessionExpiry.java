@@ -41,9 +41,14 @@ public final class SessionExpiry {
         this.clock = clock;
     }
 
+    /** Returns how long a record is kept under an age limit. */
+    public static long lifetimeMillis(Duration maxAge) {
+        return Math.min(maxAge.toMillis(), RETENTION.toMillis());
+    }
+
     /** Deletes the session records beyond an age, or the usual one if that is less. Returns the time of the oldest one left. */
     public long expire(Duration maxAge, Operation operation) {
-        var _ = deleteRecords(clock.wallMillis() - Math.min(maxAge.toMillis(), RETENTION.toMillis()), operation);
+        var _ = deleteRecords(clock.wallMillis() - lifetimeMillis(maxAge), operation);
         return deleteRecords(Long.MIN_VALUE, operation);
     }
 

@@ -10,6 +10,7 @@ import io.ostraka.node.erasure.ErasureHold;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.expiry.SessionExpiry;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.write.SessionRecord;
 import io.ostraka.replicaset.RaftFolder;
 import java.time.Duration;
 import java.util.Map;
@@ -78,6 +79,15 @@ public final class MemberErasure {
                     "deletedDataRetention (%d s) must be at least the session timeout (%d s), the snapshot history (%d s) and the oplog's minimum retention (%d s)",
                     seconds, sessions, history, oplog);
         }
+    }
+
+    /** Whether a session record is so old that this member may have reported the documents in it as erased. */
+    public boolean rejects(SessionRecord record) {
+        long age = member.settings().clock().wallMillis() - record.wallMillis();
+        return member.rules()
+                .deletedDataRetention()
+                .filter(retention -> age > SessionExpiry.lifetimeMillis(retention))
+                .isPresent();
     }
 
     void startIfEnabled() {

@@ -56,7 +56,7 @@ public abstract class CopyStream {
         this.maxFailures = maxFailures;
         task = jobs.term().task(name);
         fetching = task.operation();
-        sessions = new SessionIntake(jobs, target.sessions(), newUuid, request -> call(request, fetching));
+        sessions = new SessionIntake(jobs, target, newUuid, request -> call(request, fetching));
     }
 
     /** Sends a request to the donor. Clone requests can come from a second thread. */

@@ -1,7 +1,6 @@
 package io.ostraka.sharding.mover;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.write.SessionRecord;
 import io.ostraka.sharding.protocol.CopyReplies.SessionBatch;
 import io.ostraka.sharding.protocol.SessionPartsRequest;
@@ -29,16 +28,15 @@ final class SessionIntake {
     private record Progress(long number, int parts) {}
 
     private final CopyJobs jobs;
-    private final SessionWriter sessions;
+    private final CopyTarget target;
     private final Optional<UUID> newUuid;
     private final Function<BsonDocument, RawDocument> donor;
     private final SequencedMap<RawDocument, Progress> merged = new LinkedHashMap<>();
 
     /** {@code newUuid} is added to the collections that each session has written. */
-    SessionIntake(
-            CopyJobs jobs, SessionWriter sessions, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
+    SessionIntake(CopyJobs jobs, CopyTarget target, Optional<UUID> newUuid, Function<BsonDocument, RawDocument> donor) {
         this.jobs = jobs;
-        this.sessions = sessions;
+        this.target = target;
         this.newUuid = newUuid;
         this.donor = donor;
     }
@@ -51,8 +49,13 @@ final class SessionIntake {
             for (List<Range> missing = missingParts(records); !missing.isEmpty(); missing = missingParts(records)) {
                 fetch(missing);
             }
-            sessions.merge(records, jobs.batchWrite());
+            store(records);
         }
+    }
+
+    private void store(List<SessionRecord> records) {
+        target.sessions()
+                .merge(records.stream().filter(target.expired().negate()).toList(), jobs.batchWrite());
     }
 
     private List<Range> missingParts(List<SessionRecord> records) {
@@ -70,7 +73,7 @@ final class SessionIntake {
     private void fetch(List<Range> ranges) {
         List<SessionRecord> fetched = parse(SessionBatch.parse(donor.apply(new SessionPartsRequest(ranges).toBson()))
                 .sessions());
-        sessions.merge(fetched, jobs.batchWrite());
+        store(fetched);
         for (int i = 0; i < fetched.size(); i++) {
             merged.putLast(
                     ranges.get(i).lsid(),

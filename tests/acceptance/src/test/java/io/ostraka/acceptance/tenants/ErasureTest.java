@@ -80,6 +80,20 @@ class ErasureTest {
     }
 
     @Test
+    void theReportedTimeAllowsForSessionRecordsThatCanStillArrive() {
+        try (OneNode node = new OneNode(directory);
+                MongoClient client = node.client()) {
+            Admin admin = new Admin(client);
+            admin.run("{setClusterParameter: {snapshotHistory: {windowSeconds: 1}}}");
+            admin.run("{setClusterParameter: {deletedDataRetention: {seconds: 4}}}");
+            Awaiting.await(() -> admin.run("{erasureStatus: 1}").containsKey("erasedBefore"));
+
+            assertThat(admin.run("{erasureStatus: 1}").getDate("erasedBefore").toInstant())
+                    .isBefore(Instant.now().minusSeconds(4 + 2));
+        }
+    }
+
+    @Test
     void aRetentionBelowTheHistoryIsRejectedInEitherOrder() {
         try (OneNode node = new OneNode(directory, 0, "enableTestCommands=0");
                 MongoClient client = node.client()) {
