@@ -167,6 +167,8 @@ class TenantTest {
         shardByRegion("dedicated.users", "");
         shardByRegion("dedicated.empty", "");
         run("{shardCollection: 'dedicated.events', key: {tenant: 'hashed'}}");
+        run(
+                "{shardCollection: 'dedicated.readings', key: {tenant: 1}, timeseries: {timeField: 't', metaField: 'tenant'}}");
         run("{shardCollection: 'dedicated.orders', key: {tenant: 1, _id: 1}}");
         run("{shardCollection: 'dedicated.lines', key: {tenant: 1, email: 1}, colocateWith: 'dedicated.orders'}");
         run("{shardCollection: 'dedicated.sessions', key: {_id: 'hashed', tenant: 1}}");
@@ -188,7 +190,7 @@ class TenantTest {
         assertThat(zones("dedicated.users")).isEqualTo(before);
 
         run(move, "t1", "shard1");
-        assertThat(run(move, "t1", "shard1").getList("ranges", Document.class)).hasSize(4);
+        assertThat(run(move, "t1", "shard1").getList("ranges", Document.class)).hasSize(5);
         Awaiting.await(
                 Duration.ofSeconds(90), () -> violations("dedicated", "chunks").isEmpty());
 
@@ -213,6 +215,7 @@ class TenantTest {
                         "dedicated.users",
                         "dedicated.empty",
                         "dedicated.events",
+                        "dedicated.readings",
                         "dedicated.orders",
                         "dedicated.lines");
         for (String refused : List.of(
@@ -224,6 +227,11 @@ class TenantTest {
             assertThat(admin.refusal(refused)).as(refused).isEqualTo(ILLEGAL_OPERATION);
         }
 
+        String byHand = "{updateZoneKeyRange: 'dedicated.future', min: {k: 1}, max: {k: 2}, zone: %s}";
+        run(byHand, "'tenant-shard1'");
+        assertThatThrownBy(() -> run("{releaseTenant: 'dedicated', tenant: 't1'}"))
+                .hasMessageContainingAll("ZoneStillInUse", "dedicated.future");
+        run(byHand, "null");
         run("{releaseTenant: 'dedicated', tenant: 't1'}");
 
         assertThat(zones("dedicated.users")).isEqualTo(before);

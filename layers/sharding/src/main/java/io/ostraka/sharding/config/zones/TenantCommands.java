@@ -12,6 +12,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
@@ -153,8 +154,7 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
     private Map<Namespace, TenantZones> released(Tenant tenant, List<CatalogStore.Change> changes) {
         Map<Namespace, TenantZones> edits = new LinkedHashMap<>();
         for (BsonDocument row : services.store().find(Zones.TAGS, new BsonDocument())) {
-            if (TenantZones.isOf(row, tenant.value())
-                    && row.getString("ns").getValue().startsWith(tenant.database() + ".")) {
+            if (isOf(row, tenant)) {
                 services.catalog()
                         .collection(Namespace.parse(row.getString("ns").getValue()))
                         .filter(collection -> !collection.isUnsplittable())
@@ -222,7 +222,32 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
         }
     }
 
+    /** A resharding or updateZoneKeyRange can give a dedicated shard's zone ranges that do not record the tenant. */
+    private void checkDedicatedZoneUnused(Tenant tenant, Collection<ShardRow> after) {
+        List<String> ending = services.catalog().shards().stream()
+                .filter(shard -> shard.isDedicatedTo(tenant))
+                .flatMap(shard -> shard.dedicatedZone().stream())
+                .filter(zone -> after.stream().noneMatch(shard -> shard.zones().contains(zone)))
+                .toList();
+        for (String zone : ending) {
+            RetainedLayout.checkZoneUnused(services.store(), zone);
+            for (BsonDocument row : zones.rowsOf(zone)) {
+                if (!isOf(row, tenant)) {
+                    throw ErrorCode.ZONE_STILL_IN_USE.because(
+                            "Cannot end the shard's dedication, because zone '%s' has a range of '%s' that moveTenant did not assign. Remove it with sh.removeRangeFromZone, or give it another zone.",
+                            zone, row.getString("ns").getValue());
+                }
+            }
+        }
+    }
+
+    private static boolean isOf(BsonDocument row, Tenant tenant) {
+        return TenantZones.isOf(row, tenant.value())
+                && row.getString("ns").getValue().startsWith(tenant.database() + ".");
+    }
+
     private void commit(String what, Tenant tenant, List<CatalogStore.Change> changes, Collection<ShardRow> shards) {
+        checkDedicatedZoneUnused(tenant, shards);
         shards.stream()
                 .filter(shard -> !shard.equals(services.catalog().shard(shard.id())))
                 .forEach(shard -> changes.add(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document())));

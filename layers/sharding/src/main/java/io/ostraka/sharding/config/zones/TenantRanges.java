@@ -118,7 +118,7 @@ final class TenantRanges {
     }
 
     private static String name(CollectionRow row) {
-        return row.namespace().collection().replaceFirst("^system\\.buckets\\.", "");
+        return row.namespace().collection();
     }
 
     private List<String> collectionsOnPrimary() {
@@ -141,11 +141,11 @@ final class TenantRanges {
     /** Returns the tenant's position in the key, and records the values before it. Empty if the collection is unsuitable. */
     private OptionalInt position(CollectionRow row) {
         Optional<ColocationGroup> group = group(row);
-        int own = row.key().fields().indexOf(storedField(row));
+        int own = row.key().fields().indexOf(field);
         // Colocated collections can name the same value differently, as a collection of tenants does with _id.
         int position = group.stream()
                 .flatMap(found -> found.members().stream()
-                        .map(member -> member.key().fields().indexOf(storedField(member)))
+                        .map(member -> member.key().fields().indexOf(field))
                         .filter(index -> own < 0 && index >= 0 && index < found.fields()))
                 .findFirst()
                 .orElse(own);
@@ -160,17 +160,6 @@ final class TenantRanges {
                             + " values");
         }
         return unsuitable.containsKey(name(row)) ? OptionalInt.empty() : OptionalInt.of(position);
-    }
-
-    /** A bucket stores the {@code metaField} of a time series as {@code meta}. */
-    private String storedField(CollectionRow row) {
-        return row.document()
-                                        .getDocument("timeseriesFields", new BsonDocument())
-                                        .get("metaField")
-                                instanceof BsonString meta
-                        && (field + ".").startsWith(meta.getValue() + ".")
-                ? "meta" + field.substring(meta.getValue().length())
-                : field;
     }
 
     /** Returns false if there are too many. */
