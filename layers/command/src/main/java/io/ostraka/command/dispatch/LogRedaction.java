@@ -66,7 +66,7 @@ public final class LogRedaction {
     private LogRedaction() {}
 
     /** Redacts a command, or a statement in one. */
-    static BsonDocument command(BsonDocument command, boolean isStatement) {
+    public static BsonDocument command(BsonDocument command, boolean isStatement) {
         return map(command, (name, value) -> {
             if (name.equals("explain") && value.isDocument()) {
                 return command(value.asDocument(), false);

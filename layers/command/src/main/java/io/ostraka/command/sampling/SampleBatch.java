@@ -1,10 +1,13 @@
 package io.ostraka.command.sampling;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.LogRedaction;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import java.util.List;
 import org.bson.BsonBinary;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -18,6 +21,9 @@ public record SampleBatch(String namespace, BsonBinary uuid, long sender, long s
     public static final String COMMAND = "_ostrakaStoreQuerySamples";
     public static final String DROPPED = "collectionDropped";
 
+    /** The field that marks a sample without values. */
+    public static final String REDACTED = "redacted";
+
     public static SampleBatch parse(Fields fields) {
         return new SampleBatch(
                 fields.ownString(),
@@ -25,6 +31,26 @@ public record SampleBatch(String namespace, BsonBinary uuid, long sender, long s
                 fields.wholeNumber("sender", 0),
                 fields.wholeNumber("seen", 1),
                 fields.requiredDocuments("samples"));
+    }
+
+    /** Returns the batch without the values of its queries, which are replaced as in the log. */
+    public SampleBatch redacted() {
+        return new SampleBatch(
+                namespace,
+                uuid,
+                sender,
+                seen,
+                samples.stream().map(SampleBatch::redact).toList());
+    }
+
+    private static RawDocument redact(RawDocument sample) {
+        BsonDocument stored = sample.toBson();
+        BsonDocument command = stored.getDocument("cmd");
+        BsonDocument redacted = LogRedaction.command(command, false);
+        if (command.get("join") instanceof BsonDocument join) {
+            redacted.put("join", LogRedaction.command(join, false));
+        }
+        return RawDocument.of(stored.append("cmd", redacted).append(REDACTED, BsonBoolean.TRUE));
     }
 
     /** Returns the command that stores the samples, or stops the sampling if the collection no longer exists. */

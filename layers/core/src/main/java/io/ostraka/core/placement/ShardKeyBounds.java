@@ -141,4 +141,18 @@ public final class ShardKeyBounds {
         int end = KeyString.valueEnd(key, 0, false);
         return ByteBuffer.allocate(end + rest.length).put(key, 0, end).put(rest).array();
     }
+
+    /** Converts a bound of a colocated collection's key, which shares so many leading fields with this one. */
+    public BsonDocument translate(BsonDocument bound, int sharedFields) {
+        List<BsonValue> prefix = bound.values().stream().limit(sharedFields).toList();
+        if (prefix.stream().allMatch(BsonMaxKey.class::isInstance)) {
+            return max();
+        }
+        BsonDocument translated = min();
+        List<String> names = List.copyOf(translated.keySet());
+        for (int i = 0; i < prefix.size(); i++) {
+            translated.put(names.get(i), prefix.get(i));
+        }
+        return translated;
+    }
 }

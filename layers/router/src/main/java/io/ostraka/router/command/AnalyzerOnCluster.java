@@ -16,6 +16,7 @@ import io.ostraka.query.analysis.KeySummary;
 import io.ostraka.query.analysis.LeadingFilter;
 import io.ostraka.query.analysis.ShardKeyAnalyzer;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.CollectionZones;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.router.gather.ShardCursor;
@@ -53,10 +54,31 @@ public final class AnalyzerOnCluster {
         return new QueryAnalyzer(
                 LeadingFilter::of,
                 settings::analyzers,
-                (batch, operation) ->
-                        services.config().run("admin", batch.toCommand(isDropped(batch, operation)), false, operation),
+                (batch, operation) -> services.config()
+                        .run(
+                                "admin",
+                                withinZones(batch, operation).toCommand(isDropped(batch, operation)),
+                                false,
+                                operation),
                 services.clock(),
                 address.hashCode());
+    }
+
+    /** The config servers are in no zone, so they get no values of a collection that has zones. */
+    private SampleBatch withinZones(SampleBatch batch, Operation operation) {
+        CollectionZones zones =
+                CollectionZones.read(batch.namespace(), (name, filter) -> services.ofConfig(name, filter, operation));
+        return zones.tags().isEmpty() ? batch : batch.redacted();
+    }
+
+    private List<RawDocument> samplesWithValues(Namespace namespace, Operation operation) {
+        List<RawDocument> samples = samples(Optional.of(namespace), operation);
+        if (samples.stream().anyMatch(sample -> sample.find(SampleBatch.REDACTED) != null)) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "analyzeShardKey cannot compute the read and write distribution of '%s': the queries of a collection with zones are sampled without their values. Pass readWriteDistribution: false, or run shardKeyReport.",
+                    namespace);
+        }
+        return samples;
     }
 
     private boolean isDropped(SampleBatch batch, Operation operation) {
@@ -77,7 +99,7 @@ public final class AnalyzerOnCluster {
                 .analyze(
                         request.sampleSize(summary.documents()),
                         request.distribution()
-                                ? Optional.of(samples(Optional.of(request.namespace()), operation))
+                                ? Optional.of(samplesWithValues(request.namespace(), operation))
                                 : Optional.empty());
     }
 

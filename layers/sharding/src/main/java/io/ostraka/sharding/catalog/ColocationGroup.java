@@ -13,7 +13,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
-import org.bson.BsonMaxKey;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -79,15 +78,7 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
 
     /** Rounds a bound of any member down to the shared prefix, and returns it as a bound of {@code key}. */
     public BsonDocument translate(BsonDocument bound, ShardKey key) {
-        List<BsonValue> prefix = bound.values().stream().limit(fields).toList();
-        if (prefix.stream().allMatch(BsonMaxKey.class::isInstance)) {
-            return key.bounds().max();
-        }
-        BsonDocument translated = key.bounds().min();
-        for (int i = 0; i < fields; i++) {
-            translated.put(key.fields().get(i), prefix.get(i));
-        }
-        return translated;
+        return key.bounds().translate(bound, fields);
     }
 
     /** Returns the leader's chunks in terms of another key. A prefix value that spans several chunks goes with the last. */

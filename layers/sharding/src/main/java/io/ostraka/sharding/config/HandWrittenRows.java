@@ -10,6 +10,7 @@ import io.ostraka.command.request.cluster.CatalogRequests.SwitchCollectionReques
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.sharding.catalog.ClusterCatalog;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.SettingsValidator;
 import io.ostraka.sharding.config.zones.ZoneCommands;
@@ -74,7 +75,10 @@ final class HandWrittenRows {
                     && row.isDocument("min")
                     && row.isDocument("max")
                     && row.isString("tag")
-                    && Set.of("_id", "ns", "min", "max", "tag").containsAll(row.keySet());
+                    && (!row.containsKey(ZoneGuard.FORMER_ZONE)
+                            || (row.isString(ZoneGuard.FORMER_ZONE) && row.containsKey("tenant")))
+                    && Set.of("_id", "ns", "min", "max", "tag", "tenant", ZoneGuard.FORMER_ZONE)
+                            .containsAll(row.keySet());
             if (!shaped) {
                 throw BAD_VALUE.because(
                         "A config.tags document must have the form {ns: \"db.coll\", min: {…}, max: {…}, tag: \"zone\"}");

@@ -8,6 +8,7 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.Reshardings;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.zones.Zones;
 import java.util.List;
@@ -79,6 +80,9 @@ record ColocationOption(Optional<Namespace> target, OptionalInt fields) {
             for (Namespace each : List.of(namespace, name)) {
                 zones.rows(each)
                         .forEach(zone -> group.checkZoneRange(each, zone.getDocument("min"), zone.getDocument("max")));
+            }
+            if (group.member(namespace).isEmpty() && ZoneGuard.isZoned(catalog, name)) {
+                ZoneGuard.checkIndexesAreZoned(catalog, namespace);
             }
             checkStable(other);
             return group;

@@ -259,9 +259,17 @@ final class GlobalIndexDdl {
                                 .map(index -> newZone(row, spec)
                                         .flatMap(GlobalOption::zone)
                                         .filter(_ -> selects(spec.get("name"), index))
-                                        .map(zone -> index.with("zone", new BsonString(zone)))
+                                        .map(zone -> index.with("zone", new BsonString(zone))
+                                                .with(StoredGlobalIndex.PUBLISHING, BsonBoolean.TRUE))
                                         .orElse(index))
                                 .toList());
+            }
+        }
+        // Routers list the former zone until the shards have refreshed.
+        for (StoredGlobalIndex index :
+                services.lookup().sharded(namespace, operation).declaredIndexes()) {
+            if (specs.stream().anyMatch(spec -> selects(spec.get("name"), index))) {
+                var _ = jobs.awaitSettled(namespace, index, operation);
             }
         }
     }

@@ -215,7 +215,9 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     public RawDocument run(Request request, Operation operation) {
 
         request.conversion.ifPresent(option -> option.check(services.catalog(), request.namespace));
-        var _ = group(request);
+        group(request)
+                .ifPresent(group -> request.conversion.ifPresent(option ->
+                        option.check(services.catalog(), group.leader().namespace())));
         var _ = request.layout.restrict(request.key, request.namespace, request.timeseries.isPresent(), false);
         uniqueIds.check(request.uniqueIds, request.namespace, request.timeseries.isPresent());
         RawDocument reply = shard(request, operation);

@@ -225,6 +225,7 @@ public final class ReshardChunks {
                             shard.getDocument("min"), shard.getDocument("max"));
                 }
                 given.add(range);
+                checkZones(range, named(shard));
                 homes.add(new Distribution.Home(
                         wanted.key.bounds().complete(shard.getDocument("min")),
                         wanted.key.bounds().complete(shard.getDocument("max")),
@@ -232,6 +233,18 @@ public final class ReshardChunks {
             }
         }
         return homes;
+    }
+
+    private void checkZones(KeyRange range, ShardId shard) {
+        for (BsonDocument zone : zones) {
+            String name = zone.getString("tag").getValue();
+            if (ZoneGuard.range(wanted.key, zone).overlaps(range)
+                    && !services.catalog().shard(shard).zones().contains(name)) {
+                throw INVALID_OPTIONS.because(
+                        "shardDistribution assigns a range of zone '%s' to shard '%s', which is not in that zone",
+                        name, shard);
+            }
+        }
     }
 
     private ShardId named(BsonDocument shard) {
