@@ -12,6 +12,7 @@ import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.query.plan.GlobalIndexBounds;
+import io.ostraka.query.value.Values;
 import io.ostraka.router.plan.ShardSelection;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.routing.RoutingCache;
@@ -27,6 +28,7 @@ import java.util.function.BiFunction;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonTimestamp;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Narrows a query's shards by reading a global index. The shards still apply the whole filter. Single use. */
@@ -37,6 +39,9 @@ final class GlobalIndexLookup {
 
     private static final String SECONDARY_READ =
             "a global index needs read preference primary, a causally consistent session or read concern snapshot";
+
+    private static final Set<ErrorCode> UNREACHABLE =
+            Set.of(ErrorCode.HOST_UNREACHABLE, ErrorCode.FAILED_TO_SATISFY_READ_PREFERENCE);
 
     private final RoutingCache cache;
     private final ScatterGather gather;
@@ -141,7 +146,7 @@ final class GlobalIndexLookup {
         entriesRead = 0;
         for (ShardAnswer answer : gather.ask(entries.namespace().database(), requests, operation)) {
             if (answer instanceof ShardAnswer.Failed failed) {
-                recover(failed.error(), entries);
+                recover(failed, entries);
                 return false;
             }
             if (!addOwners(answer.replyOrThrow(), owners)) {
@@ -152,13 +157,24 @@ final class GlobalIndexLookup {
     }
 
     /** A query that cannot read the index is still correct on all its candidates, unless the error has aborted its transaction or concerns its snapshot. */
-    private void recover(CommandException error, Routing entries) {
+    private void recover(ShardAnswer.Failed failed, Routing entries) {
+        CommandException error = failed.error();
         operation.checkAlive();
         if (StaleRetry.isStale(error)) {
             var _ = cache.newerThan(entries, operation);
-        } else if (operation.isInTransaction() || error.code() == ErrorCode.SNAPSHOT_UNAVAILABLE) {
+        } else if (operation.isInTransaction()
+                || error.code() == ErrorCode.SNAPSHOT_UNAVAILABLE
+                || wouldWaitAgain(failed)) {
             throw error;
         }
+    }
+
+    /** Whether a query of all candidates would wait for the same unreachable shard, and then fail. */
+    private boolean wouldWaitAgain(ShardAnswer.Failed failed) {
+        BsonValue partial = operation.request().get("allowPartialResults");
+        return UNREACHABLE.contains(failed.error().code())
+                && selection.shards().contains(failed.shard())
+                && (partial == null || !Values.isTrue(partial));
     }
 
     private static Map<ShardId, List<GlobalIndexEntry.IdRange>> split(
