@@ -4,9 +4,12 @@ import static io.ostraka.router.monitor.Replies.adminCommand;
 import static io.ostraka.router.monitor.Replies.label;
 import static io.ostraka.router.monitor.Replies.problem;
 
+import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.CollectionZones;
+import java.util.Arrays;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
@@ -14,11 +17,15 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
+import java.util.function.ToLongFunction;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonMaxKey;
+import org.bson.BsonMinKey;
 import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -29,6 +36,7 @@ final class HotSpots {
     private static final double MIN_READS_PER_SECOND = 20;
     private static final double MIN_WRITES = 30;
     private static final double STANDARD_ERRORS = 4;
+    private static final int BURST_FACTOR = 3;
     private static final int KEY_BUDGET = 5_000;
     private static final int MIN_PERIODS = 3;
     private static final long MIN_DURATION_MILLIS = 7_000;
@@ -56,18 +64,58 @@ final class HotSpots {
     static boolean needsDiagnosis(KeySamples counts, BsonDocument pattern, List<ShardId> shards) {
         boolean mayBeMonotonic = !pattern.isString(pattern.getFirstKey());
         return Stream.of(true, false).anyMatch(write -> {
-            KeySamples load = counts.ofKind(write);
+            KeySamples load = withoutBursts(counts.ofKind(write));
             return isSustained(load)
                     && ((write && mayBeMonotonic) || hotShard(load, shards).isPresent());
         });
     }
 
-    /** Returns the problem, if any.  */
+    /** Returns the problem, if any. Each zone's load is compared among the shards that could take it. */
     static Optional<Document> diagnose(ClusterProbe probe, RoutingTable table, List<ShardId> shards, long millis) {
         KeySamples samples =
                 KeySamples.collect(probe, shards, Optional.of(table.head().uuid()), millis, KEY_BUDGET);
+        List<CollectionZones.Range> ranges = CollectionZones.read(
+                        table.namespace().toString(), (name, filter) -> probe.find(name, new Document(filter)))
+                .ranges(table.key());
+        if (ranges.isEmpty()) {
+            return diagnose(probe, table, shards, samples);
+        }
+        KeySamples unzoned = samples.within(
+                table.key(),
+                key -> ranges.stream().noneMatch(range -> range.keys().contains(key)));
+        List<BsonDocument> stored = probe.find("shards", new Document());
+        return diagnose(probe, table, shards, unzoned)
+                .or(() -> ranges.stream()
+                        .collect(Collectors.groupingBy(CollectionZones.Range::zone, TreeMap::new, Collectors.toList()))
+                        .entrySet()
+                        .stream()
+                        .flatMap(zone -> diagnose(
+                                probe,
+                                table,
+                                shardsOf(zone.getKey(), stored, shards),
+                                samples.within(
+                                        table.key(),
+                                        key -> zone.getValue().stream()
+                                                .anyMatch(range -> range.keys().contains(key))))
+                                .stream())
+                        .findFirst());
+    }
+
+    private static List<ShardId> shardsOf(String zone, List<BsonDocument> stored, List<ShardId> shards) {
+        return stored.stream()
+                .filter(shard -> shard.getArray("tags", new BsonArray()).contains(new BsonString(zone)))
+                .map(shard -> new ShardId(Replies.text(shard, "_id")))
+                .filter(shards::contains)
+                .toList();
+    }
+
+    private static Optional<Document> diagnose(
+            ClusterProbe probe, RoutingTable table, List<ShardId> shards, KeySamples samples) {
+        if (shards.size() < 2) {
+            return Optional.empty();
+        }
         for (boolean write : List.of(true, false)) {
-            KeySamples load = samples.ofKind(write);
+            KeySamples load = withoutBursts(samples.ofKind(write));
             if (!isSustained(load)) {
                 continue;
             }
@@ -82,6 +130,9 @@ final class HotSpots {
                             table.namespace()))
                     .orElse("One shard at a time takes the writes to " + table.namespace());
             if (write && !table.key().isHashed(0) && isMonotonic(accesses)) {
+                if (isPassingThrough(table, accesses)) {
+                    continue;
+                }
                 return Optional.of(problem(
                         "monotonicKey",
                         title,
@@ -203,6 +254,27 @@ final class HotSpots {
 
     /** Whether the middle half of the keys moves past itself, in one direction, from each period to the next. */
     private static boolean isMonotonic(List<KeySamples.Access> accesses) {
+        List<List<KeySamples.Access>> periods = periods(accesses);
+        return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
+    }
+
+    /** Whether monotonic writes pass through existing chunks, as a backfill does, instead of extending an open-ended one. */
+    private static boolean isPassingThrough(RoutingTable table, List<KeySamples.Access> accesses) {
+        List<List<KeySamples.Access>> periods = periods(accesses);
+        boolean rising = ascends(periods);
+        KeySamples.Access latest = quantile(periods.getLast(), rising ? 0.75 : 0.25);
+        List<String> fields = table.key().fields();
+        String moving = movingField(fields, accesses);
+        BsonDocument end = prefix(latest.value(), fields.indexOf(moving))
+                .append(moving, rising ? new BsonMaxKey() : new BsonMinKey());
+        byte[] encoded = table.key().bounds().encode(table.key().bounds().complete(end));
+        KeyRange chunk = table.chunkOf(latest.key().bytes()).range();
+        return rising
+                ? Arrays.compareUnsigned(chunk.max(), encoded) < 0
+                : Arrays.compareUnsigned(chunk.min(), encoded) > 0;
+    }
+
+    private static List<List<KeySamples.Access>> periods(List<KeySamples.Access> accesses) {
         long first = accesses.stream()
                 .mapToLong(access -> access.window().start())
                 .min()
@@ -211,13 +283,12 @@ final class HotSpots {
                 .mapToLong(access -> access.window().start())
                 .max()
                 .orElse(0);
-        List<List<KeySamples.Access>> periods = List.copyOf(accesses.stream()
+        return List.copyOf(accesses.stream()
                 .collect(Collectors.groupingBy(
                         access -> (access.window().start() - first) * MIN_PERIODS / (last - first + 1),
                         TreeMap::new,
                         Collectors.toList()))
                 .values());
-        return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
     }
 
     /** Returns the first field that varies in the middle half of the keys, such as the time after one busy tenant. */
@@ -251,6 +322,16 @@ final class HotSpots {
             }
         }
         return sorted.getLast();
+    }
+
+    /** Removes a burst, such as one {@code deleteMany}: a window with several times the usual count of all shards. */
+    static KeySamples withoutBursts(KeySamples load) {
+        ToLongFunction<KeySamples.Window> slot =
+                window -> Math.round((double) (window.start() - load.start()) / KeySamples.WINDOW_MILLIS);
+        Map<Long, Long> totals = load.windows().stream()
+                .collect(Collectors.groupingBy(slot::applyAsLong, Collectors.summingLong(KeySamples.Window::count)));
+        List<Long> sorted = totals.values().stream().sorted().toList();
+        return load.filter(window -> window.count() <= BURST_FACTOR * sorted.get((sorted.size() - 1) / 2));
     }
 
     /** A short burst is no hot spot, and does not show whether the keys are monotonic. */

@@ -102,11 +102,16 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
 
     /** Keeps the keys of a range, and the part of each count that they stand for. */
     KeySamples within(ShardKey key, KeyRange range) {
+        return within(key, range::contains);
+    }
+
+    /** Keeps the keys whose encoding meets a condition, and the part of each count that they stand for. */
+    KeySamples within(ShardKey key, Predicate<byte[]> condition) {
         List<Window> kept = new ArrayList<>();
         for (Window window : windows) {
             List<BsonDocument> keys = window.keys.stream()
                     .filter(value -> List.copyOf(value.keySet()).equals(key.fields())
-                            && range.contains(key.bounds().encode(value)))
+                            && condition.test(key.bounds().encode(value)))
                     .toList();
             if (!keys.isEmpty()) {
                 kept.add(new Window(
