@@ -35,7 +35,7 @@ final class InputWarnings {
             warnings.add(
                     "The values in " + Formats.percent(redacted)
                             + " of the queries are redacted. Equalities were given values from the sampled documents, and ranges count as broadcasts."
-                            + " Hot values are therefore not detected; sampled queries or a log without redaction would show them.");
+                            + " Hot values are therefore not detected; a log without redaction would show them, or sampled queries if the collection has no zones.");
         }
         usage.fields().stream()
                 .filter(field -> usage.count(field) >= MIN_SHARE * queries.size()

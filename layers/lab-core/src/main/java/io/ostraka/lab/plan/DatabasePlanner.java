@@ -134,6 +134,11 @@ public final class DatabasePlanner {
                         "it has zones, which another key, colocation or a global index could violate; --collection ranks its keys");
                 continue;
             }
+            Optional<BsonDocument> unzoned = indexWithoutZone(data);
+            if (unzoned.isPresent()) {
+                unchanged.put(name(data), needsIndexZone(unzoned.get()));
+                continue;
+            }
             boolean light = dataShare(data) <= dataLeft && operationShare(data) <= operationsLeft;
             if (data.collection().currentKey().isPresent()
                     || isZoned(name(data))
@@ -154,6 +159,22 @@ public final class DatabasePlanner {
             operationsLeft -= operationShare(data);
         }
         return selected;
+    }
+
+    /** Finds an index that the zones would require to be global with a zone, and that is not. */
+    private Optional<BsonDocument> indexWithoutZone(Dataset data) {
+        if (!isZoned(name(data)) || scenario.target() != Product.OSTRAKA) {
+            return Optional.empty();
+        }
+        return data.collection().globalIndexes().stream()
+                .filter(index -> !index.isDocument("global"))
+                .findFirst();
+    }
+
+    private static String needsIndexZone(BsonDocument index) {
+        return "its index " + Formats.shell(index.getDocument("key"))
+                + " would have to be global, and so keep the values of all zones in one of them."
+                + " If it may, shard the collection yourself, and give globalUniqueIndexes or the index's global option the value {zone: \"NAME\"}";
     }
 
     private void analyze(Dataset data, Optional<FieldPath> time) {
@@ -183,11 +204,18 @@ public final class DatabasePlanner {
                     .limit(MAX_ZONED_KEYS)
                     .toList();
             analysis = run.apply(keys, false).withinZones();
-            // A global index would store values outside their zone.
+            // Only the user can choose the zone that holds the values of a global index.
+            Optional<BsonDocument> unique = keys.stream()
+                    .flatMap(key -> KeyRules.conflictingIndexes(key, data.collection(), scenario.target()).stream())
+                    .findFirst();
             options = GlobalIndexPlanner.choices(analysis, false).stream()
                     .filter(choice ->
                             keys.contains(choice.key()) && choice.globalUnique().isEmpty())
                     .toList();
+            if (options.isEmpty() && unique.isPresent() && scenario.target() == Product.OSTRAKA) {
+                unchanged.put(name, needsIndexZone(unique.get()));
+                return;
+            }
             if (options.isEmpty()) {
                 throw new LabException("--zone-by: " + Formats.excerpt(name) + " cannot be sharded by that field: "
                         + obstacle(analysis));

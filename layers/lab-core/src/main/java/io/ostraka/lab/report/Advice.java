@@ -209,7 +209,7 @@ final class Advice {
                                                         + (analysis.data()
                                                                         .collection()
                                                                         .hasZones()
-                                                                ? " They store indexed values and shard keys outside their zone."
+                                                                ? " With zones, each needs a zone, which then holds the indexed values and shard keys of all zones."
                                                                 : "")
                                                 : "To keep such a field unique, store its values in a second collection that is sharded by it, and write both in one transaction. Or leave this collection unsharded."))
                         .toList();
@@ -223,6 +223,20 @@ final class Advice {
 
     /** Names the dominant values of the key's first field, of the tenant field and of the field that targets most queries. */
     static List<String> dominantValues(Analysis analysis, Candidate best) {
+        return dominantValues(analysis, best, spreadsWithZones(analysis, best));
+    }
+
+    /** Returns whether zones can spread the busiest values. They would confine each global index to one zone. */
+    static boolean spreadsWithZones(Analysis analysis, Candidate best) {
+        CollectionInfo collection = analysis.data().collection();
+        return !best.measures().growth().pinnedRanges().isEmpty()
+                && (analysis.scenario().target() != Product.OSTRAKA
+                        || (collection.globalIndexes().isEmpty()
+                                && KeyRules.conflictingIndexes(best.key(), collection, Product.OSTRAKA)
+                                        .isEmpty()));
+    }
+
+    static List<String> dominantValues(Analysis analysis, Candidate best, boolean withZones) {
         String leading = best.key().fields().getFirst();
         Stream<String> queried = analysis.candidates().stream()
                 .filter(each -> each.measures().growth().table().shards().size() > 1)
@@ -241,13 +255,16 @@ final class Advice {
                                 .stream())
                 .map(value -> Formats.excerpt(Formats.shell(new BsonDocument(value.field(), value.value()))) + " has "
                         + percent(value.documentShare()) + " of the documents and " + percent(value.latestShare())
-                        + " of the latest inserts." + (value.field().equals(leading) ? remedy(value, best) : ""))
+                        + " of the latest inserts."
+                        + (value.field().equals(leading) ? remedy(value, best, withZones) : ""))
                 .toList();
     }
 
-    private static String remedy(DominantValue value, Candidate best) {
+    private static String remedy(DominantValue value, Candidate best, boolean withZones) {
         if (value.isSurging() && !best.measures().growth().pinnedRanges().isEmpty()) {
-            return " The commands spread it over all shards with zones, so its queries reach all shards.";
+            return withZones
+                    ? " The commands spread it over all shards with zones, so its queries reach all shards."
+                    : " The figures assume that it is spread over all shards. The commands leave that to balancing by load, because zones conflict with global indexes and colocation.";
         }
         return best.key().hasHashed() && !best.key().isHashed(0)
                 ? " The hashed field spreads it."

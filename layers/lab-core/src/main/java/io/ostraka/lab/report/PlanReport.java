@@ -137,17 +137,19 @@ public final class PlanReport extends Report {
                                 .filter(cost -> !cost.name().equals("scatter-gather"))
                                 .map(cost -> cost.explanation() + "."),
                         collection.zoned()
-                                ? indexesOutsideZones(collection.analysis())
-                                : Advice.dominantValues(collection.analysis(), candidate).stream())
+                                ? zonedIndexes(collection.analysis())
+                                : Advice.dominantValues(
+                                        collection.analysis(), candidate, PlanScript.spreadsWithZones(collection))
+                                        .stream())
                 .flatMap(Function.identity())
                 .toList();
     }
 
-    private static Stream<String> indexesOutsideZones(Analysis analysis) {
+    private static Stream<String> zonedIndexes(Analysis analysis) {
         return analysis.data().collection().globalIndexes().stream()
                 .filter(_ -> analysis.scenario().target() == Product.OSTRAKA)
                 .map(index -> "the global index " + Formats.shell(index.getDocument("key"))
-                        + " stores indexed values and shard keys outside their zone; drop it if they must stay there.");
+                        + " keeps the indexed values and shard keys of all zones in its own zone.");
     }
 
     private List<String> locality() {
@@ -213,8 +215,8 @@ public final class PlanReport extends Report {
         List<String> exceptions = new ArrayList<>();
         for (String collection : zoning.collections()) {
             if (zoning.applied() && plan.unchanged().containsKey(collection)) {
-                exceptions.add("The script does not divide " + Formats.name(collection)
-                        + ", which already has zones; check them, or remove their ranges and plan again.");
+                exceptions.add("The script does not divide " + Formats.name(collection) + ": "
+                        + plan.unchanged().get(collection) + ".");
             } else {
                 divided.add(Formats.name(collection));
             }
@@ -307,10 +309,7 @@ public final class PlanReport extends Report {
                 : choice.candidate().measures().growth().pinnedRanges().stream()
                         .map(range -> JsonReport.zone(range.zone(), range.min(), range.max()))
                         .toList();
-        // As in the script, the ranges of a colocated collection are not pinned.
-        if (!zones.isEmpty()
-                && (collection.zoned()
-                        || collection.analysis().data().collection().colocated().isEmpty())) {
+        if (collection.zoned() || PlanScript.spreadsWithZones(collection)) {
             json.append("zones", zones);
         }
         return json.append("projectedBytes", collection.analysis().scenario().bytes())

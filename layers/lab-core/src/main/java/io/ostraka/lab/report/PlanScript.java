@@ -110,10 +110,22 @@ final class PlanScript {
 
     /**
      * Returns whether the collection gets {@code globalUniqueIndexes}. It does even without such an index, so that one
-     * that the application adds later is enforced. Entries would leave a zone, and a time series has no unique index.
+     * that the application adds later is enforced. With zones it would need a zone, and a time series has no unique index.
      */
     static boolean makesUniqueIndexesGlobal(DatabasePlan plan, DatabasePlan.ShardedCollection collection) {
-        return plan.scenario().target() == Product.OSTRAKA && !collection.zoned() && !isTimeSeries(collection);
+        return plan.scenario().target() == Product.OSTRAKA
+                && !collection.zoned()
+                && !spreadsWithZones(collection)
+                && !isTimeSeries(collection);
+    }
+
+    /** Returns whether zones spread the collection's busiest values. */
+    static boolean spreadsWithZones(DatabasePlan.ShardedCollection collection) {
+        return collection.colocateWith().isEmpty()
+                && collection.choice().lookupIndexes().isEmpty()
+                && collection.analysis().data().collection().colocated().isEmpty()
+                && Advice.spreadsWithZones(
+                        collection.analysis(), collection.choice().candidate());
     }
 
     /** Returns the steps for a collection that is not sharded, which a second run must skip. */
@@ -166,7 +178,7 @@ final class PlanScript {
             lines.addAll(commands.warnOfOtherValues(
                     zoning.field(),
                     zoning.zones().stream().map(Zoning.Zone::name).toList()));
-        } else if (info.colocated().isEmpty()) {
+        } else if (spreadsWithZones(collection)) {
             lines.addAll(commands.spreadDominantValues());
         }
         collection.choice().lookupIndexes().forEach(index -> lines.add(commands.globalIndex(index.key())));

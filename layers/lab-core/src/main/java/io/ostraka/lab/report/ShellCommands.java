@@ -46,6 +46,7 @@ final class ShellCommands {
     private final String arguments;
     private final Optional<String> warning;
     private final boolean needsConfirmation;
+    private final boolean spreadsWithZones;
 
     /** MongoDB defines the zones and the refined key of a time series on its buckets. */
     private final boolean usesBuckets;
@@ -54,6 +55,7 @@ final class ShellCommands {
         this.candidate = candidate;
         warning = Advice.shardLogWarning(analysis, candidate);
         needsConfirmation = analysis.data().needsConfirmation();
+        spreadsWithZones = Advice.spreadsWithZones(analysis, candidate);
         collection = analysis.data().collection();
         usesBuckets = collection.isTimeSeries() && analysis.scenario().target() == Product.MONGODB;
         conflicts = KeyRules.conflictingIndexes(
@@ -82,7 +84,8 @@ final class ShellCommands {
                     "The collection has zones. Choose their ranges under this key first; reshardCollection takes them as zones: [...].");
         }
         if (collection.hasZones() && !conflicts.isEmpty()) {
-            obstacles.add("A global index stores indexed values and shard keys outside their zone.");
+            obstacles.add(
+                    "Choose a zone for the global indexes, which then holds the indexed values and shard keys of all zones, and replace true with {zone: \"NAME\"}.");
         }
         if (!obstacles.isEmpty()) {
             return Stream.concat(obstacles.stream(), lines.stream())
@@ -220,7 +223,7 @@ final class ShellCommands {
 
     List<String> spreadDominantValues() {
         List<PinnedRange> ranges = candidate.measures().growth().pinnedRanges();
-        if (ranges.isEmpty()) {
+        if (!spreadsWithZones) {
             return List.of();
         }
         List<String> lines = new ArrayList<>(List.of(

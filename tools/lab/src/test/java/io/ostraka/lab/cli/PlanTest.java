@@ -131,6 +131,21 @@ class PlanTest {
     }
 
     @Test
+    void leavesOutAZonedCollectionThatNeedsAGlobalIndex(@TempDir Path dump) throws IOException {
+        Files.copy(directory.resolve("orders.json"), dump.resolve("orders.json"));
+        Files.copy(directory.resolve("orders.json"), dump.resolve("users.json"));
+        Files.writeString(
+                dump.resolve("users.metadata.json"), "{indexes: [{key: {userId: 1}, name: 'u', unique: true}]}");
+
+        LabRun run = LabRun.of("--database=shop", "--dump", dump, "--target=ostraka", "--zone-by=region", "--json");
+
+        assertThat(collection(run, "orders")).containsKey("zones");
+        assertThat(collection(run, "users")).containsEntry("shard", false);
+        assertThat(run.json().getString("zoneAdvice"))
+                .contains("does not divide users: its index {userId: 1}", "{zone: ");
+    }
+
+    @Test
     void putsTheZoneFieldFirst() {
         Document orders = collection(plan("--zone-by=region"), "orders");
         assertThat(orders.get("key", Document.class).keySet()).containsExactly("region", "_id");
