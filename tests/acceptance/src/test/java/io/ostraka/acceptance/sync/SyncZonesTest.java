@@ -6,6 +6,10 @@ import io.ostraka.server.embedded.ClusterSettings;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.List;
+import java.util.regex.Matcher;
+import java.util.regex.Pattern;
+import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -13,6 +17,46 @@ import org.junit.jupiter.api.io.TempDir;
 
 @Tag("long")
 class SyncZonesTest {
+    @Test
+    void zonesThatAreAddedLaterAreFollowedAndTheCutoverNamesAStartForStreams() {
+        try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(2));
+                Side target = new Side(1, ClusterSettings.DEFAULT.withShards(2))) {
+            String index = "{createIndexes: 'users', indexes: [{key: {e: 1}, name: 'e', global: GLOBAL}]}";
+            List.of(source, target).forEach(side -> side.admin("{addShardToZone: 'shard0', zone: 'EU'}"));
+            source.admin("{shardCollection: 'shop.early', key: {k: 1}, globalUniqueIndexes: true}");
+            source.admin("{updateZoneKeyRange: 'shop.early', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            source.admin("{shardCollection: 'shop.users', key: {k: 1}}");
+            source.run(index.replace("GLOBAL", "true"));
+            String output;
+            try (SyncProcess sync = source.start("", target)) {
+                sync.awaitFollowing();
+                source.run(index.replace("GLOBAL", "{zone: 'EU'}"));
+                source.admin("{updateZoneKeyRange: 'shop.users', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+                source.run("{insert: 'users', documents: [{_id: 1, k: 1}]}");
+                output = source.start("cutover", target).exitsWith(0);
+            }
+            target.run("{insert: 'users', documents: [{_id: 2, k: 20}]}");
+
+            assertThat(target.client
+                            .getDatabase("config")
+                            .getCollection("tags")
+                            .find()
+                            .map(tag -> tag.get("ns")))
+                    .contains("shop.early", "shop.users");
+            Matcher time =
+                    Pattern.compile("Timestamp\\(\\{t: (\\d+), i: (\\d+)}\\)").matcher(output);
+            assertThat(time.find()).as(output).isTrue();
+            try (var events = target.collection("users")
+                    .watch()
+                    .startAtOperationTime(
+                            new BsonTimestamp(Integer.parseInt(time.group(1)), Integer.parseInt(time.group(2))))
+                    .cursor()) {
+                assertThat(events.next().getDocumentKey().getInt32("_id").getValue())
+                        .isEqualTo(2);
+            }
+        }
+    }
+
     @Test
     void anIndexKeepsItsZoneAndAPlanThatDropsZonesIsRejected(@TempDir Path directory) throws IOException {
         try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(2));

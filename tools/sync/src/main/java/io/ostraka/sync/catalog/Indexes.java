@@ -53,6 +53,11 @@ final class Indexes {
                         .allMatch(name -> Bsons.equivalent(wanted.get(name), actual.get(name)));
     }
 
+    /** Whether a global index should have a zone, and has none or another. */
+    static boolean lacksZone(BsonDocument wanted, BsonDocument actual) {
+        return wanted.isDocument("global") && !wanted.getDocument("global").equals(actual.get("global"));
+    }
+
     private static Stream<String> effectiveOptions(BsonDocument key) {
         return Stream.concat(
                 OPTIONS.stream(),

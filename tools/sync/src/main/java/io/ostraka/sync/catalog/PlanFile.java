@@ -76,7 +76,9 @@ public final class PlanFile {
                         "colocateWith",
                         listed.getString("colocateWith", new BsonString("")),
                         "globalUniqueIndexes",
-                        listed.getBoolean("globalUniqueIndexes", BsonBoolean.FALSE),
+                        listed.get("globalUniqueIndexes") instanceof BsonDocument option
+                                ? doc("zone", option.getString("zone"))
+                                : listed.getBoolean("globalUniqueIndexes", BsonBoolean.FALSE),
                         "globalIndexes",
                         documents(listed, "globalIndexes").stream()
                                 .map(PlanFile::globalIndex)

@@ -194,7 +194,7 @@ public record SchemaDiff(Definition wanted, Definition actual) {
     private boolean satisfies(BsonDocument present, BsonDocument index) {
         return corresponds(present, index)
                 && (!index.containsKey("global")
-                        || present.containsKey("global")
+                        || (present.containsKey("global") && !Indexes.lacksZone(index, present))
                         || !actual.placement().isSharded());
     }
 

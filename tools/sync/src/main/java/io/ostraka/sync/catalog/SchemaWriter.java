@@ -6,6 +6,7 @@ import static io.ostraka.sync.client.Bsons.text;
 
 import com.mongodb.MongoCommandException;
 import com.mongodb.MongoException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.IdHash;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Endpoint;
@@ -66,13 +67,44 @@ public record SchemaWriter(Endpoint target, Runnable guard) {
             Optional.ofNullable(placement.fields().get(IdHash.OPTION))
                     .filter(_ -> target.isOstraka())
                     .ifPresent(value -> command.put(IdHash.OPTION, value));
-            guard.run();
-            target.admin(command);
+            shard(command, placement);
             if (placement.fields().get("keyDefaults") instanceof BsonDocument defaults) {
                 guard.run();
                 target.admin(doc("setShardKey", wanted.namespace(), "default", defaults));
             }
         }
+    }
+
+    /**
+     * A collection can get zones after {@code globalUniqueIndexes: true}, but not before. Either way it then rejects a
+     * unique index that would be global without a zone, so the setting can be left out.
+     */
+    private void shard(BsonDocument command, Placement placement) {
+        guard.run();
+        try {
+            target.admin(command);
+        } catch (MongoCommandException e) {
+            if (e.getCode() != ErrorCode.INVALID_OPTIONS.number()
+                    || placement.zones().isEmpty()
+                    || !flag(command, Placement.GLOBAL_UNIQUE)
+                    || command.isDocument(Placement.GLOBAL_UNIQUE)) {
+                throw e;
+            }
+            guard.run();
+            target.admin(Bsons.without(command, List.of(Placement.GLOBAL_UNIQUE)));
+        }
+    }
+
+    /** Gives existing global indexes their zones, without which the collection cannot get a zone range. */
+    public void setIndexZones(Definition wanted, Definition actual) {
+        createIndexes(
+                wanted,
+                wanted.indexes().stream()
+                        .filter(index -> actual.indexes().stream()
+                                .anyMatch(present -> present.containsKey("global")
+                                        && Indexes.compatible(index, present)
+                                        && Indexes.lacksZone(index, present)))
+                        .toList());
     }
 
     /** Whether an earlier attempt has set the key's defaults, after which {@code shardCollection} cannot be repeated. */

@@ -21,6 +21,7 @@ import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** Selects the namespaces to copy, and decides how the target shards them. Immutable. */
@@ -148,10 +149,12 @@ public final class Scope {
 
     private static List<BsonDocument> indexes(Definition source, Placement placement, boolean ostraka) {
         List<BsonDocument> indexes = new ArrayList<>();
+        BsonValue option =
+                placement.globalUniqueIndexes().filter(BsonValue::isDocument).orElse(BsonBoolean.TRUE);
         for (BsonDocument index : source.indexes()) {
             if (ostraka && placement.isSharded()) {
                 boolean global = placement.globalUniqueIndexes().isPresent() && placement.conflictsWith(index);
-                indexes.add(Bsons.merge(global ? doc("global", true) : doc(), index));
+                indexes.add(Bsons.merge(global ? doc("global", option) : doc(), index));
             } else if (!text(index, "name").equals("_id_")) {
                 indexes.add(Bsons.without(index, List.of("global")));
             }
@@ -176,7 +179,7 @@ public final class Scope {
                         }
                         return indexes.getLast();
                     });
-            index.putIfAbsent("global", BsonBoolean.TRUE);
+            index.putIfAbsent("global", option);
         }
         // A global index cannot be hidden.
         indexes.stream().filter(index -> index.containsKey("global")).forEach(index -> index.remove("hidden"));

@@ -194,9 +194,9 @@ public record Preflight(Sides sides, Findings findings) {
                                 + " has prepareUnique, which is not copied, so the target would accept duplicates. Use collMod to make it unique, or to set prepareUnique to false.");
             }
             if (placement.conflictsWith(index) && !index.containsKey("global")) {
-                findings.error(
-                        name
-                                + " is unique but does not start with the shard key or has a collation. Use a --plan with another key, or on Ostraka with globalUniqueIndexes.");
+                findings.error(name
+                        + " is unique but does not start with the shard key or has a collation. Use a --plan with another key, or on Ostraka with globalUniqueIndexes"
+                        + (placement.zones().isEmpty() ? "." : ": {zone: \"NAME\"}."));
             }
         }
     }

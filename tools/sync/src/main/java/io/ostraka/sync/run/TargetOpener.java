@@ -13,6 +13,7 @@ import io.ostraka.sync.state.Limit;
 import io.ostraka.sync.state.Phase;
 import io.ostraka.sync.state.StateStore;
 import java.util.List;
+import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** The steps of an abort, and of a cutover after its decision. They need only the target, and no rejected command stops them. Idempotent. */
@@ -36,6 +37,12 @@ record TargetOpener(Endpoint target, Workers workers, Output output, Lease lease
             });
             workers.retryStep(() -> lease.enter(Phase.DONE));
         }
+        // The sync's last write is no later than the decision, and the application's first is later.
+        BsonTimestamp start = new BsonTimestamp(
+                workers.retry(store::requireJob).reverseStart().getValue() + 1);
+        output.result("Start change streams on the target with startAtOperationTime: Timestamp({t: "
+                + Integer.toUnsignedString(start.getTime()) + ", i: " + Integer.toUnsignedString(start.getInc())
+                + "})");
     }
 
     /** Restores the limits of an aborted sync's copies, as the source last had them. */

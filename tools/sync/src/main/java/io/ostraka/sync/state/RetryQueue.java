@@ -41,17 +41,17 @@ public record RetryQueue(Endpoint target) {
         List<ReplaceOneModel<BsonDocument>> writes = new ArrayList<>();
         reasons.forEach((id, reason) -> writes.add(new ReplaceOneModel<>(
                 doc("_id", new Entry(namespace, id, reason).key()),
-                doc(
-                        "namespace",
-                        namespace,
-                        "id",
-                        id.encoded(),
-                        "reason",
-                        reason.substring(0, Math.min(reason.length(), MAX_REASON_LENGTH))),
+                doc("namespace", namespace, "id", id.encoded(), "reason", withoutValues(reason)),
                 new ReplaceOptions().upsert(true))));
         if (!writes.isEmpty()) {
             target.collection(COLLECTION).bulkWrite(writes);
         }
+    }
+
+    /** The queue is on the config servers, which must not get the documents and keys that an error quotes. */
+    private static String withoutValues(String reason) {
+        String text = reason.replaceFirst("(?s)\\{.*", "{...}");
+        return text.substring(0, Math.min(text.length(), MAX_REASON_LENGTH));
     }
 
     /** Returns the next entries in a fixed order. */

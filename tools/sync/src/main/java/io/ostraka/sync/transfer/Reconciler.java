@@ -197,6 +197,7 @@ final class Reconciler {
             }
             if (!state.placement().zones().equals(wanted.placement().zones())
                     && actual.placement().hasSameKey(wanted.placement())) {
+                schema.setIndexZones(wanted, actual);
                 schema.setZones(wanted, actual.placement().zones());
                 save(state.placed(wanted.placement()));
             }
