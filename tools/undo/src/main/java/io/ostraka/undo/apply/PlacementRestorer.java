@@ -13,6 +13,7 @@ import io.ostraka.undo.source.Deployment;
 import io.ostraka.undo.source.Scope;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonValue;
@@ -48,6 +49,23 @@ record PlacementRestorer(Deployment deployment, CollectionPlan plan, Output outp
                                 "zone", text(tag, "tag")));
             }
         });
+    }
+
+    /** Marks the zone ranges that {@code moveTenant} had created, so that {@code releaseTenant} finds them. */
+    void markTenantRanges() {
+        for (BsonDocument tag : deployment.endpoint().isSharded() ? layout().tags() : List.<BsonDocument>of()) {
+            BsonDocument marks = Bsons.merge(tag, doc());
+            marks.keySet().retainAll(Set.of("tenant", "formerTag"));
+            if (!marks.isEmpty()) {
+                BsonDocument update = doc(
+                        "q", doc("ns", plan.namespace(), "min", doc("$eq", tag.getDocument("min"))),
+                        "u", doc("$set", marks));
+                BsonDocument command = doc("update", "tags", "updates", List.of(update));
+                Failures.rejection(() -> Bsons.documents(deployment.endpoint().run("config", command), "writeErrors")
+                                .forEach(error -> warn("a tenant's range", text(error, "errmsg"))))
+                        .ifPresent(reason -> warn("a tenant's range", reason));
+            }
+        }
     }
 
     /** Puts each range on its former shard, where repeated {@code _id}s do not meet. The balancer covers for what is rejected. */
@@ -93,8 +111,11 @@ record PlacementRestorer(Deployment deployment, CollectionPlan plan, Output outp
     }
 
     private void restore(String what, BsonDocument command) {
-        attempt(command)
-                .ifPresent(reason -> output.warn("Cannot restore " + what + " of " + plan.namespace() + ": " + reason));
+        attempt(command).ifPresent(reason -> warn(what, reason));
+    }
+
+    private void warn(String what, String reason) {
+        output.warn("Cannot restore " + what + " of " + plan.namespace() + ": " + reason);
     }
 
     /** Returns the reason if the server rejects the command. A replica set can restore a cluster's backup, and places nothing. */

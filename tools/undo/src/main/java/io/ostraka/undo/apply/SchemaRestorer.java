@@ -62,6 +62,7 @@ record SchemaRestorer(Deployment deployment, CollectionPlan plan, Output output)
             createAndShard(definition);
         }
         placement.moveCollection();
+        placement.markTenantRanges();
         placement.configureBalancing();
         for (BsonDocument index : definition.indexes()) {
             if (flag(index, "unique")) {

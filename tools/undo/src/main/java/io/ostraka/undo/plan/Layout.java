@@ -6,6 +6,8 @@ import static io.ostraka.sync.client.Bsons.text;
 import com.mongodb.MongoException;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.ValueOrder;
+import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.placement.ShardKeyBounds;
 import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.undo.file.Io;
@@ -44,6 +46,36 @@ public record Layout(BsonDocument stored) {
             }
             throw e;
         }
+    }
+
+    /** Returns the shards and zones for a copy of a sharded collection. The copy joins no colocation group. */
+    public static Layout ofCopy(SavedState state, CollectionInfo original) {
+        Layout own = of(state, original);
+        Layout zoned = own.group().stream()
+                .findFirst()
+                .map(leader -> of(state, CollectionInfo.of(doc("ns", text(leader, "_id"), "sharding", leader))))
+                .orElse(own);
+        if (zoned.isDenied() || zoned.isExpired()) {
+            return zoned;
+        }
+        List<BsonDocument> tags = own.group().isEmpty()
+                ? own.tags()
+                : zoned.tags().stream()
+                        .map(tag -> translate(tag, original.sharding()))
+                        .filter(tag -> !tag.getDocument("min").equals(tag.get("max")))
+                        .toList();
+        return new Layout(doc("tags", tags, "ranges", own.ranges()));
+    }
+
+    /** Converts a zone range of a group's leader to the key of a member. */
+    private static BsonDocument translate(BsonDocument tag, BsonDocument member) {
+        ShardKeyBounds bounds = ShardKey.parse(member.getDocument("key")).bounds();
+        int fields = member.getDocument("colocation").getNumber("fields").intValue();
+        return Bsons.merge(
+                tag,
+                doc(
+                        "min", bounds.translate(tag.getDocument("min"), fields),
+                        "max", bounds.translate(tag.getDocument("max"), fields)));
     }
 
     private static BsonDocument read(StateReader reader, CollectionInfo collection) {

@@ -4,6 +4,8 @@ import io.ostraka.backup.archive.RequestedTime;
 import io.ostraka.command.request.read.ListWritesRequest.Period;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.Failures;
 import io.ostraka.undo.file.Io;
 import io.ostraka.undo.moment.Listing;
 import io.ostraka.undo.plan.ChangeSink;
@@ -25,12 +27,14 @@ import io.ostraka.undo.source.Sources;
 import io.ostraka.undo.source.StateReader;
 import io.ostraka.undo.source.UndoException;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.UnaryOperator;
 import java.util.stream.Stream;
+import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -223,11 +227,23 @@ public final class PastPlanner implements Planner {
         past.save(originals);
         return originals.stream()
                 .map(original -> {
-                    CollectionInfo copy = original.asCopy(target.apply(original.namespace()));
-                    CollectionPlan plan = new CollectionPlan(directory, copy, SchemaPlan.creating(copy, Layout.NONE));
+                    Layout layout = original.isSharded() ? Layout.ofCopy(past, original) : Layout.NONE;
+                    // A user who may not shard it gets an unsharded copy, unless that could leave a zone.
+                    boolean sharded = original.isSharded() && (!layout.isDenied() || mayHaveZones());
+                    CollectionInfo copy = original.asCopy(target.apply(original.namespace()), sharded);
+                    CollectionPlan plan = new CollectionPlan(directory, copy, SchemaPlan.creating(copy, layout));
                     return context.write(plan, sink -> compare(plan, original, past, Optional.empty(), sink));
                 })
                 .toList();
+    }
+
+    private boolean mayHaveZones() {
+        List<BsonDocument> shards = new ArrayList<>();
+        return Failures.rejection(() ->
+                                shards.addAll(context.deployment().endpoint().shards()))
+                        .isPresent()
+                || shards.stream()
+                        .anyMatch(shard -> !Bsons.strings(shard, "tags").isEmpty());
     }
 
     private void compare(

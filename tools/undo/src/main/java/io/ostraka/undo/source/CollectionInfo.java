@@ -140,10 +140,12 @@ public record CollectionInfo(RawBsonDocument stored) {
                 .toList();
     }
 
-    /** Describes an unsharded collection for a copy of the documents. It neither rejects nor deletes any. */
-    public CollectionInfo asCopy(String target) {
+    /** Describes a collection for a copy of the documents. It neither rejects nor deletes any. */
+    public CollectionInfo asCopy(String target, boolean sharded) {
+        BsonDocument key = Bsons.merge(sharded ? sharding() : doc(), doc());
+        key.keySet().retainAll(Set.of("key", "keyDefaults"));
         BsonDocument kept = Bsons.merge(options(), doc());
         kept.keySet().retainAll(Set.of("collation", "timeseries"));
-        return of(doc("ns", target, "options", kept));
+        return of(doc("ns", target, "options", kept, "sharding", key));
     }
 }
