@@ -8,7 +8,7 @@ final class Shop {
         db.admin("{enableSharding: 'DB', primaryShard: 'shard0'}");
         db.admin("{addShardToZone: 'shard1', zone: 'DB'}");
         db.admin("{updateZoneKeyRange: 'DB.orders', min: {tenant: 5}, max: {tenant: 9}, zone: 'DB'}");
-        db.admin("{shardCollection: 'DB.orders', key: {tenant: 1}, globalUniqueIndexes: true}");
+        db.admin("{shardCollection: 'DB.orders', key: {tenant: 1}, globalUniqueIndexes: {zone: 'DB'}}");
         db.admin("{shardCollection: 'DB.lines', key: {tenant: 1, order: 1}, colocateWith: 'DB.orders'}");
         db.run("""
                 {createIndexes: 'orders', indexes: [{key: {number: 1}, name: 'number', unique: true}, {key: {note: 'text'}, name: 'words'},

@@ -216,12 +216,12 @@ class ScriptTest {
     @Test
     void warnsOfDataThatZonesDoNotCover() throws IOException {
         assertThat(plan(
-                                "{indexes: [{name: 't', key: {t: 1}, global: true}]}",
+                                "{indexes: [{name: 't', key: {t: 1}, global: {zone: 'r0'}}]}",
                                 "{insert: 'c'}",
                                 "ostraka",
                                 "--zone-by=m.region")
                         .out())
-                .contains("the global index {t: 1} stores", "values that are not in the sample");
+                .contains("the global index {t: 1} keeps", "values that are not in the sample");
     }
 
     @Test
