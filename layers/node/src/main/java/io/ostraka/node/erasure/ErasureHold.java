@@ -16,6 +16,7 @@ public enum ErasureHold {
     RESHARDING(
             "resharding",
             "A resharding keeps a second copy of a collection. Finish it, or run finalizeReshardCollection."),
+    INDEX("indexRebuild", "An index of a time series is being rebuilt."),
     HISTORY("snapshotHistory", "A transaction or a long read still needs the snapshot history."),
     OPLOG("oplog", "The oplog is kept for a migration, a resharding or its minimum retention time."),
     BACKUP("backupLease", "A backup holds a lease on the log or on a checkpoint. Let it catch up, or stop it."),

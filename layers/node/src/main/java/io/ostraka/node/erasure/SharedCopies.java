@@ -45,7 +45,12 @@ final class SharedCopies {
                         start - Erasure.interval(retention).toMillis(),
                         operation));
         for (CollectionEntry series : parts.snapshots().catalog().all(CollectionTrait.TIME_SERIES)) {
-            if (isSealed(series)) {
+            // The sealer leaves the blocks of such an index alone.
+            if (series.indexes().stream()
+                    .anyMatch(index -> !(index.isReady() && index.hasCurrentKeys()) && isSealed(index.ident()))) {
+                since.put(ErasureHold.INDEX, 0L);
+            }
+            if (isSealed(series.ident()) || series.indexes().stream().anyMatch(index -> isSealed(index.ident()))) {
                 new SeriesSealer(parts.units(), parts.guard(), series, operation).runThoroughly(parts.background());
             }
         }
@@ -72,9 +77,9 @@ final class SharedCopies {
         parts.writer().noop(operation);
     }
 
-    private boolean isSealed(CollectionEntry series) {
+    private boolean isSealed(int ident) {
         try (Snapshot snapshot = parts.snapshots().open()) {
-            return snapshot.store().isSealed(series.ident());
+            return snapshot.store().isSealed(ident);
         }
     }
 }
