@@ -48,6 +48,29 @@ class DiagnosisTest {
         }
     }
 
+    @Test
+    void aZoneOfOneShardAndABackfillAreNoHotSpots() throws IOException {
+        try (ConsoleCluster console = start(1)) {
+            var rising = console.shard("rising", "k");
+            var zoned = console.shard("zoned", "k");
+            var backfilled = console.shard("backfilled", "k");
+            console.admin.run("{addShardToZone: 'shard0', zone: 'EU'}");
+            console.admin.run("{updateZoneKeyRange: 'd.zoned', min: {k: 0}, max: {k: 100}, zone: 'EU'}");
+            console.admin.run("{split: 'd.backfilled', middle: {k: 1000000000}}");
+            AtomicLong next = new AtomicLong(100);
+
+            console.awaitProblem("monotonicKey", "d.rising", () -> {
+                zoned.insertMany(documents(20, i -> (long) i));
+                backfilled.insertMany(documents(20, _ -> next.incrementAndGet()));
+                rising.insertMany(documents(20, _ -> next.incrementAndGet()));
+            });
+
+            assertThat(console.overview("problems"))
+                    .extracting(problem -> problem.get("ns"))
+                    .doesNotContain("d.zoned", "d.backfilled");
+        }
+    }
+
     @ParameterizedTest
     @ValueSource(booleans = {false, true})
     void hotSpotsAreToldApart(boolean accessControl) throws IOException {
