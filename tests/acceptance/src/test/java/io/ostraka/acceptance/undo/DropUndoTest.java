@@ -95,6 +95,7 @@ class DropUndoTest {
     void droppedIndexesAndRepeatedIdsReturn(SharedCluster shared) {
         Database db = new Database(shared.client(), "undoIndexes");
         db.shardByTenant("c", 5);
+        db.admin("{shardCollection: 'DB.c', key: {tenant: 1}, uniqueIds: false}");
         db.run("{createIndexes: 'c', indexes: [{key: {n: 1}, name: 'n'}]}");
         db.insert("c", "{_id: 1, tenant: 1}, {_id: 1, tenant: 7}");
         Map<String, Object> before = db.describe();
