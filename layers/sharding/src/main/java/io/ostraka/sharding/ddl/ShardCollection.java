@@ -30,6 +30,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.stream.Collectors;
+import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
@@ -213,7 +214,7 @@ public final class ShardCollection implements Coordinator {
 
     @Override
     public LockRequest locks() {
-        return LockRequest.shardCollection(request.namespace, request.shards);
+        return LockRequest.shardCollection(request.namespace, candidates());
     }
 
     @Override
@@ -315,7 +316,14 @@ public final class ShardCollection implements Coordinator {
     /** Shards beside the primary that get chunks: only of a collection without documents do they. */
     private List<ShardId> participants() {
         Set<ShardId> owners = parts().stream().map(ReshardPlan.Part::shard).collect(Collectors.toSet());
-        return request.shards.stream().skip(1).filter(owners::contains).toList();
+        return candidates().stream().skip(1).filter(owners::contains).toList();
+    }
+
+    /** A dedicated shard is not among the request's shards, but can be the home of a range. */
+    private List<ShardId> candidates() {
+        return Stream.concat(request.shards.stream(), request.homes.stream().flatMap(home -> home.shards().stream()))
+                .distinct()
+                .toList();
     }
 
     private List<ReshardPlan.Part> parts() {

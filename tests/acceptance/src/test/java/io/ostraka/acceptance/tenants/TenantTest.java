@@ -218,6 +218,17 @@ class TenantTest {
                         "dedicated.readings",
                         "dedicated.orders",
                         "dedicated.lines");
+        run(
+                "{updateZoneKeyRange: 'dedicated.planned', min: {tenant: 't1'}, max: {tenant: 't1!'}, zone: 'tenant-shard1'}");
+        run("{shardCollection: 'dedicated.planned', key: {tenant: 1}}");
+        run("{shardCollection: 'dedicated.follower', key: {tenant: 1}, colocateWith: 'dedicated.orders'}");
+        for (String name : List.of("planned", "follower")) {
+            fill(saas.getCollection(name));
+            assertThat(shardsOf(saas.getCollection(name), new Document("tenant", "t1")))
+                    .containsExactly("shard1");
+            assertThat(saas.getCollection(name).countDocuments()).isEqualTo(40);
+            saas.getCollection(name).drop();
+        }
         for (String refused : List.of(
                 "{moveChunk: 'dedicated.later', find: {k: 1}, to: 'shard1'}",
                 "{movePrimary: 'dedicated', to: 'shard1'}",
@@ -261,6 +272,10 @@ class TenantTest {
         run("{shardCollection: 'zoned.late', key: {tenant: 1}}");
         fill(saas.getCollection("late"));
         saas.runCommand(Document.parse(String.format(Locale.ROOT, index, "late", "true")));
+        run("{configureQueryAnalyzer: 'zoned.late', mode: 'full', samplesPerSecond: 50}");
+        Awaiting.await(() ->
+                saas.getCollection("late").find(new Document("tenant", "t0")).first() != null
+                        && admin.config("sampledQueries").countDocuments() > 0);
         assertThatThrownBy(() -> run("{moveTenant: 'zoned', tenant: 't0', toZone: 'US'}"))
                 .hasMessageContaining("global index email");
         assertThat(admin.refusal(
@@ -277,6 +292,7 @@ class TenantTest {
         assertThat(shardsOf(users, Document.parse("{region: 'EU', tenant: 't0'}")))
                 .containsExactly("shard2");
         assertThat(saas.getCollection("late").find(new Document("email", "e4"))).hasSize(1);
+        assertThat(violations("zoned", "samples")).hasSize(1);
         assertThat(violations("zoned", "history"))
                 .extracting(each -> each.get("ns") + " " + each.get("zone"))
                 .contains("zoned.users US", "zoned.late US");

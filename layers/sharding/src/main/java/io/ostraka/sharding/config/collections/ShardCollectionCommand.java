@@ -18,6 +18,8 @@ import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.sharding.balancer.Zone;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.DatabaseRow;
@@ -26,6 +28,7 @@ import io.ostraka.sharding.catalog.LayoutOption;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.StoredGlobalIndex;
+import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.chunks.ChunkMigrations;
 import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.resharding.IdUniqueness;
@@ -44,6 +47,7 @@ import io.ostraka.sharding.protocol.ShardingOption;
 import java.nio.charset.StandardCharsets;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.Comparator;
 import java.util.EnumSet;
 import java.util.List;
 import java.util.Optional;
@@ -321,13 +325,8 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         DatabaseRow database = services.createDatabase(request.namespace.database(), Optional.empty(), operation);
         ensureTimeSeries(request, database.primary(), operation);
         List<ShardId> shards = eligibleShards(database.primary());
-        // An empty collection starts with its leader's chunks, apart from those on draining shards.
-        List<Distribution.Home> colocated = group(request).stream()
-                .flatMap(group -> group.placement(services.catalog(), request.namespace, request.key).stream())
-                .filter(range -> shards.contains(range.shard()))
-                .limit(InitialChunks.MAX_PER_SHARD)
-                .map(range -> new Distribution.Home(range.min(), range.max(), List.of(range.shard())))
-                .toList();
+        List<Distribution.Home> colocated =
+                group(request).map(group -> leaderHomes(group, request, shards)).orElse(List.of());
         ShardCollection coordinator = new ShardCollection(new ShardCollection.Request(
                 request.namespace,
                 storedKey(request, database.primary(), operation),
@@ -362,6 +361,32 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
             // Another router may have asked at the same time and come first.
             return alreadyDone(request).orElseThrow(() -> e);
         }
+    }
+
+    /** An empty collection starts with its leader's chunks. Those on a draining shard start on another shard of their zone. */
+    private List<Distribution.Home> leaderHomes(ColocationGroup group, Request request, List<ShardId> eligible) {
+        ClusterCatalog catalog = services.catalog();
+        ShardKey key = group.leader().key();
+        List<Zone> zoned = ZoneGuard.zonesOf(catalog, group.leader());
+        List<ShardRow> shards = catalog.shards();
+        List<Distribution.Home> homes = new ArrayList<>();
+        for (ColocationGroup.Placement range : group.placement(catalog, request.namespace, request.key)) {
+            byte[] min = key.bounds().encode(group.translate(range.min(), key));
+            Optional<String> zone = zoned.stream()
+                    .filter(each -> each.range().contains(min))
+                    .map(Zone::name)
+                    .findFirst();
+            // Beyond the limit of initial chunks, only the zoned ones cannot wait for the alignment.
+            if (zone.isPresent() || (eligible.contains(range.shard()) && homes.size() < InitialChunks.MAX_PER_SHARD)) {
+                ShardId home = shards.stream()
+                        .filter(shard -> shard.takes(zone))
+                        .map(ShardRow::id)
+                        .min(Comparator.comparing(id -> !id.equals(range.shard())))
+                        .orElse(range.shard());
+                homes.add(new Distribution.Home(range.min(), range.max(), List.of(home)));
+            }
+        }
+        return homes;
     }
 
     private boolean wantsUniqueIds(Request request) {

@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.sampling.SampleBatch;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -11,6 +12,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.erasure.SampleExpiry;
 import io.ostraka.sharding.balancer.Zone;
 import io.ostraka.sharding.catalog.ChunkRow;
 import io.ostraka.sharding.catalog.ClusterCatalog;
@@ -27,6 +29,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
@@ -37,7 +40,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lists the data that is outside its zone, by collection, zone and shard. Its {@code kind} is {@code chunks}, {@code orphans},
- * {@code history} or {@code globalIndex}. Other data on a dedicated shard has no zone.
+ * {@code history}, {@code samples} or {@code globalIndex}. Other data on a dedicated shard has no zone.
  */
 @NullMarked
 public record ZoneViolations(ConfigServices services) {
@@ -67,6 +70,15 @@ public record ZoneViolations(ConfigServices services) {
                             violation("globalIndex", collection.namespace().toString())
                                     .append("index", new BsonString(index.name()))));
         }
+        Set<String> sampled = new TreeSet<>();
+        services.store().scan(SampleExpiry.SAMPLES.collection(), sample -> {
+            if (sample.find(SampleBatch.REDACTED) == null && sample.get("ns") instanceof BsonString name) {
+                sampled.add(name.getValue());
+            }
+        });
+        sampled.stream()
+                .filter(name -> ZoneGuard.isZoned(catalog, Namespace.parse(name)))
+                .forEach(name -> found.add(violation("samples", name)));
         BsonArray missing = new BsonArray();
         for (ShardRow shard : catalog.shards()) {
             try {
