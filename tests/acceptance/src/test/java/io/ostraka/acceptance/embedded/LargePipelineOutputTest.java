@@ -104,7 +104,7 @@ class LargePipelineOutputTest {
     private static long updateCommands(MongoClient shard) {
         return shard.getDatabase("admin")
                 .runCommand(new Document("serverStatus", 1))
-                .getEmbedded(List.of("metrics", "commands", "update", "total"), Long.class);
+                .getEmbedded(List.of("metrics", "commands", "update", "total"), 0L);
     }
 
     @Test

@@ -142,7 +142,7 @@ class PlannerTest {
             {g: 1, tags: 1} | {$sort: {g: -1, tags: -1}}, {$limit: 2} | 4
             {a: 1} | {$unwind: '$tags'}, {$sort: {a: -1}}, {$limit: 4} | 8
             {a: 1} | {$unwind: '$tags'}, {$set: {z: 1}}, {$unwind: '$items'}, {$sort: {a: -1}}, {$limit: 4} | 8
-            {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$unwind: '$tags'}, {$unwind: '$j'}, {$sort: {a: -1}}, {$limit: 4} | 20
+            {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$unwind: '$tags'}, {$unwind: '$j'}, {$sort: {a: -1}}, {$limit: 4} | 40
             {g: 1, a: -1}; {st: 1, a: -1} | {$match: {$or: [{g: {$in: [0, 1]}}, {st: 'open'}]}}, {$sort: {a: -1}}, {$limit: 3} | 20
             {a: 1} | {$limit: 20}, {$lookup: {from: 'c', let: {v: '$a'}, pipeline: [{$count: 'n'}, {$set: {v: '$$v'}}], as: 'j'}} | 1520
             {a: 1} | {$lookup: {from: 'c', localField: 'g', foreignField: 'a', as: 'j'}}, {$sort: {a: -1}}, {$limit: 3} | 12

@@ -12,6 +12,7 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -82,22 +83,29 @@ class ViewOrderTest {
     }
 
     private static String ranked(String stages, String projection) {
-        return "'byPin', pipeline: [%s, {$project: %s}]".formatted(stages, projection);
+        return String.format(Locale.ROOT, "'byPin', pipeline: [%s, {$project: %s}]", stages, projection);
     }
 
     private static void shardByPin(MongoClient root, String db) {
-        run(root, "{enableSharding: '%s', primaryShard: 's0', $db: 'admin'}".formatted(db));
-        run(root, "{shardCollection: '%s.byPin', key: {pin: 1}, $db: 'admin'}".formatted(db));
-        run(root, "{moveRange: '%s.byPin', min: {pin: 12}, toShard: 's1', $db: 'admin'}".formatted(db));
+        run(root, String.format(Locale.ROOT, "{enableSharding: '%s', primaryShard: 's0', $db: 'admin'}", db));
+        run(root, String.format(Locale.ROOT, "{shardCollection: '%s.byPin', key: {pin: 1}, $db: 'admin'}", db));
+        run(
+                root,
+                String.format(Locale.ROOT, "{moveRange: '%s.byPin', min: {pin: 12}, toShard: 's1', $db: 'admin'}", db));
     }
 
     private static void fill(MongoClient root, String db) {
-        run(root, "{create: 'series', timeseries: {timeField: 'time', metaField: 'pin'}, $db: '%s'}".formatted(db));
+        run(
+                root,
+                String.format(
+                        Locale.ROOT,
+                        "{create: 'series', timeseries: {timeField: 'time', metaField: 'pin'}, $db: '%s'}",
+                        db));
         for (String name : List.of("rows", "byPin", "series")) {
             root.getDatabase(db)
                     .getCollection(name)
                     .insertMany(IntStream.range(0, ROWS)
-                            .mapToObj(n -> new Document("_id", new ObjectId("%024x".formatted(n)))
+                            .mapToObj(n -> new Document("_id", new ObjectId(String.format(Locale.ROOT, "%024x", n)))
                                     .append("n", n)
                                     .append("tenant", "acme")
                                     .append("day", n % 2)
@@ -113,21 +121,31 @@ class ViewOrderTest {
         for (String key : List.of("{tenant: 1}", "{words: 'text'}", "{at: '2d'}")) {
             root.getDatabase(db).getCollection("byPin").createIndex(Document.parse(key));
         }
-        run(root, """
+        run(root, String.format(Locale.ROOT, """
                 {createSearchIndexes: 'byPin', $db: '%s', indexes: [
                   {definition: {mappings: {fields: {words: {type: 'string'}}}}},
                   {name: 'vectors', type: 'vectorSearch',
                    definition: {fields: [{type: 'vector', path: 'at', numDimensions: 2, similarity: 'euclidean'}]}}]}
-                """.formatted(db));
+                """, db));
         Awaiting.await(
                 () -> root.getDatabase(db).getCollection("byPin").listSearchIndexes().into(new ArrayList<>()).stream()
                         .allMatch(index -> index.getBoolean("queryable")));
-        run(root, "{create: 'inner', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}], $db: '%s'}".formatted(db));
-        VIEWS.forEach((name, view) -> run(root, "{create: '%s', viewOn: %s, $db: '%s'}".formatted(name, view, db)));
+        run(
+                root,
+                String.format(
+                        Locale.ROOT,
+                        "{create: 'inner', viewOn: 'rows', pipeline: [{$match: {tenant: 'acme'}}], $db: '%s'}",
+                        db));
+        VIEWS.forEach((name, view) ->
+                run(root, String.format(Locale.ROOT, "{create: '%s', viewOn: %s, $db: '%s'}", name, view, db)));
         List<String> privileges = VIEWS.keySet().stream()
-                .map(name -> "{resource: {db: '%s', collection: '%s'}, actions: ['find']}".formatted(db, name))
+                .map(name -> String.format(
+                        Locale.ROOT, "{resource: {db: '%s', collection: '%s'}, actions: ['find']}", db, name))
                 .toList();
-        run(root, "{createRole: 'views', privileges: %s, roles: [], $db: '%s'}".formatted(privileges, db));
+        run(
+                root,
+                String.format(
+                        Locale.ROOT, "{createRole: 'views', privileges: %s, roles: [], $db: '%s'}", privileges, db));
     }
 
     @AfterAll
@@ -140,7 +158,7 @@ class ViewOrderTest {
     }
 
     private static List<Document> rows(Server server, String db, String command) {
-        return run(server.reader, "{%s, $db: '%s'}".formatted(command, db))
+        return run(server.reader, String.format(Locale.ROOT, "{%s, $db: '%s'}", command, db))
                 .get("cursor", Document.class)
                 .getList("firstBatch", Document.class);
     }
@@ -177,7 +195,9 @@ class ViewOrderTest {
                         .allSatisfy(row -> assertThat(row.keySet())
                                 .isSubsetOf("_id", "n", "tenant", "day", "time", "words", "at", "all"));
             }
-            assertThat(run(server.reader, "{count: '%s', query: {tenant: 'acme'}, $db: 'a'}".formatted(view)))
+            assertThat(run(
+                            server.reader,
+                            String.format(Locale.ROOT, "{count: '%s', query: {tenant: 'acme'}, $db: 'a'}", view)))
                     .containsEntry("n", ROWS);
         }
     }
@@ -199,8 +219,10 @@ class ViewOrderTest {
                             .as(view)
                             .isEqualTo(oddFirst.subList(10, 14));
                 }
-                String union = "aggregate: 'acme', cursor: {}, pipeline: [{$match: {n: -1}}, {$unionWith: '%s'}]"
-                        .formatted(view);
+                String union = String.format(
+                        Locale.ROOT,
+                        "aggregate: 'acme', cursor: {}, pipeline: [{$match: {n: -1}}, {$unionWith: '%s'}]",
+                        view);
                 softly.assertThat(numbers(server, "a", union)).as(view).isEqualTo(oddFirst);
             }
         });
@@ -225,10 +247,12 @@ class ViewOrderTest {
     void distinctValuesDoNotFollowARemovedField(Server server) {
         for (String view : List.of("ranged", "keyed", "searched", "measured")) {
             String command = "{distinct: '%s', key: 'n', $db: '%s'}";
-            assertThat(run(server.reader, command.formatted(view, "a")).getList("values", Integer.class))
+            assertThat(run(server.reader, String.format(Locale.ROOT, command, view, "a"))
+                            .getList("values", Integer.class))
                     .as(view)
                     .hasSize(ROWS)
-                    .isEqualTo(run(server.reader, command.formatted(view, "b")).get("values"));
+                    .isEqualTo(run(server.reader, String.format(Locale.ROOT, command, view, "b"))
+                            .get("values"));
         }
     }
 
