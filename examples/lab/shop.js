@@ -1,4 +1,4 @@
-// Fills the database "shop" and prints a workload for it, one command per line. See docs/guides/planning-a-database.md.
+// Fills the database "shop" and prints a workload for it, one command per line. See docs/guides/choosing-a-shard-key.md#plan-a-database.
 const shop = db.getSiblingDB("shop");
 let seed = 1;
 const random = (limit) => (seed = (seed * 48271) % 2147483647) % limit;

@@ -102,7 +102,7 @@ public final class RetryLabels {
     }
 
     /**
-     * Labels the error of a request, by the table in {@code docs/reference/limits.md}. A shard's labels are decided again,
+     * Labels the error of a request, by the table in docs/internals/resources.md. A shard's labels are decided again,
      * because other shards may have done their part.
      */
     static CommandException on(
