@@ -5,7 +5,9 @@ import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.time.Cancellation;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.Collections;
@@ -13,6 +15,7 @@ import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.Map;
 import java.util.Optional;
+import java.util.function.Function;
 import java.util.function.ToLongFunction;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -58,16 +61,20 @@ public record Variables(Map<String, BsonValue> values) {
         return let.map(document -> of(document.toBson(), context)).orElse(NONE);
     }
 
-    /** Evaluates a stage's {@code let} for one document, and charges the values together. */
-    public static Map<String, BsonValue> evaluate(
-            Map<String, Expression> let, RawDocument document, RunContext context) {
-        Map<String, BsonValue> values = new LinkedHashMap<>();
-        ValueSize size = new ValueSize("let");
-        let.forEach((name, expression) -> {
-            values.put(name, Evaluator.evaluate(expression, document, context));
-            MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
-        });
-        return values;
+    /** Prepares a stage's {@code let} for rows with these slots. The function charges a row's values together. */
+    public static Function<PipelineRow, Map<String, BsonValue>> prepare(
+            Map<String, Expression> let, Slots slots, RunContext context) {
+        Map<String, Evaluator> prepared = new LinkedHashMap<>();
+        let.forEach((name, expression) -> prepared.put(name, new Evaluator(expression, slots, context)));
+        return row -> {
+            Map<String, BsonValue> values = new LinkedHashMap<>();
+            ValueSize size = new ValueSize("let");
+            prepared.forEach((name, expression) -> {
+                values.put(name, expression.evaluate(row));
+                MemoryAccount.current().holdExpansion(size.add(values.get(name)).heapBytes());
+            });
+            return values;
+        };
     }
 
     public boolean hasSearchMeta() {

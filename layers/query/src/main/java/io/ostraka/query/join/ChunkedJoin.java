@@ -9,7 +9,6 @@ import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.FieldSetter;
 import java.util.function.Function;
 import org.jspecify.annotations.NullMarked;
@@ -25,11 +24,11 @@ public final class ChunkedJoin extends RowStream {
     private static final int PART_BYTES = 1 << 20;
 
     private final FieldSetter as;
-    private final Function<RawDocument, DocumentStream> join;
+    private final Function<PipelineRow, DocumentStream> join;
     private final DocumentStream held;
-    private final DocumentStream input;
+    private final RowStream input;
     private final RunContext context;
-    private @Nullable RawDocument document;
+    private @Nullable PipelineRow parent;
     private @Nullable DocumentStream matches;
     private boolean goesOn;
 
@@ -41,11 +40,11 @@ public final class ChunkedJoin extends RowStream {
      */
     public ChunkedJoin(
             FieldPath as,
-            Function<RawDocument, DocumentStream> join,
+            Function<PipelineRow, DocumentStream> join,
             DocumentStream held,
-            DocumentStream input,
+            RowStream input,
             RunContext context) {
-        super(new Slots(), held);
+        super(input.slots(), held);
         this.as = new FieldSetter(as, slots());
         this.join = join;
         this.held = held;
@@ -64,16 +63,16 @@ public final class ChunkedJoin extends RowStream {
             context.interruption().check();
             goesOn = matches != null;
             if (!goesOn) {
-                document = input.next();
-                if (document == null) {
+                parent = input.nextRow();
+                if (parent == null) {
                     return null;
                 }
-                matches = join.apply(document);
+                matches = join.apply(parent);
             }
             RawBuilder part = new RawBuilder().openArray("");
             int count = fill(part);
             if (count > 0 || !goesOn) {
-                PipelineRow row = new PipelineRow(slots(), requireNonNull(document));
+                PipelineRow row = new PipelineRow(requireNonNull(parent));
                 as.set(row, part.buildValue());
                 return row;
             }

@@ -5,7 +5,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.expression.Expression;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
@@ -14,7 +16,7 @@ import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
-import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -35,7 +37,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 record JoinKey(
         FieldPath foreign,
-        BiFunction<RawDocument, RunContext, List<BsonValue>> local,
+        Function<PipelineRow, List<BsonValue>> local,
         List<BsonDocument> conditions,
         @Nullable BsonValue comparisons,
         List<RawDocument> rest,
@@ -63,7 +65,7 @@ record JoinKey(
     }
 
     /** Returns empty if the subpipeline must query once per document. */
-    static Optional<JoinKey> of(Stage.Lookup stage) {
+    static Optional<JoinKey> of(Stage.Lookup stage, Slots slots, RunContext context) {
         if (!canRunApart(stage)) {
             return Optional.empty();
         }
@@ -92,7 +94,7 @@ record JoinKey(
         return stage.equality()
                 .map(equality -> new JoinKey(
                         equality.foreign(),
-                        (document, _) -> JoinValues.local(document, equality.local()),
+                        JoinValues.local(equality.local(), slots),
                         plain,
                         comparisons,
                         rest,
@@ -100,9 +102,10 @@ record JoinKey(
                 .or(() -> parts.stream()
                         .flatMap(JoinKey::operands)
                         .flatMap(pair -> variable(stage, pair).stream()
+                                .map(value -> new Evaluator(value, slots, context))
                                 .map(value -> new JoinKey(
                                         FieldPath.of(pair.getFirst().substring(1)),
-                                        (document, context) -> List.of(evaluate(value, document, context)),
+                                        row -> List.of(evaluate(value, row, context)),
                                         plain,
                                         comparisons,
                                         rest,
@@ -144,10 +147,10 @@ record JoinKey(
     }
 
     /** A value that fails or is large is not batched, so that its error comes only if the document is needed. */
-    private static BsonValue evaluate(Expression expression, RawDocument document, RunContext context) {
+    private static BsonValue evaluate(Evaluator expression, PipelineRow row, RunContext context) {
         try {
-            BsonValue value = Evaluator.evaluate(expression, document, context);
-            return JoinValues.isPlain(value) && new ValueSize("let").add(value).bytes() <= 2L * document.size()
+            BsonValue value = expression.evaluate(row);
+            return JoinValues.isPlain(value) && new ValueSize("let").add(value).bytes() <= 2 * row.size()
                     ? value
                     : Values.MISSING;
         } catch (CommandException failed) {

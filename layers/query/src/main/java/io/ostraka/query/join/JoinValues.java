@@ -5,37 +5,49 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.Values;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Extracts the values on which {@code $lookup} and {@code $graphLookup} join, and builds the filter that finds them. */
 @NullMarked
 final class JoinValues {
     private JoinValues() {}
 
-    /** The values of a {@code localField}. A document without any joins on null. */
-    static List<BsonValue> local(RawDocument document, FieldPath path) {
-        List<BsonValue> values = at(document, path);
-        return values.isEmpty() ? List.of(BsonNull.VALUE) : values;
+    /** Prepares to read the values of a {@code localField}. A row without any joins on null. */
+    static Function<PipelineRow, List<BsonValue>> local(FieldPath path, Slots slots) {
+        int slot = slots.of(path.first());
+        return row -> {
+            List<BsonValue> values = below(row.find(slot), path);
+            return values.isEmpty() ? List.of(BsonNull.VALUE) : values;
+        };
     }
 
     /** All values at a path. A numeric part selects an array element, and an array at the end yields its elements. */
     static List<BsonValue> at(RawDocument document, FieldPath path) {
-        if (document.size() > MemoryAccount.EXEMPT_BYTES) {
+        return below(document.find(path.first()), path);
+    }
+
+    /** Returns the values at a path, given the field that its first part names. */
+    private static List<BsonValue> below(@Nullable RawCursor field, FieldPath path) {
+        if (field != null && field.valueSize() > MemoryAccount.EXEMPT_BYTES) {
             LongAdder bytes = new LongAdder();
-            collect(document, path, 0, found -> bytes.add(Decoding.heapBytes(found)));
+            collect(field, path, 0, found -> bytes.add(Decoding.heapBytes(found)));
             MemoryAccount.current().holdExpansion(Decoding.announce(bytes.sum()));
         }
         List<BsonValue> values = new ArrayList<>();
-        collect(document, path, 0, found -> {
+        collect(field, path, 0, found -> {
             BsonValue value = found.value();
             if (value.isArray()) {
                 values.addAll(value.asArray());
@@ -46,19 +58,18 @@ final class JoinValues {
         return values;
     }
 
-    private static void collect(RawDocument container, FieldPath path, int part, Consumer<RawCursor> values) {
-        RawCursor found = container.find(path.part(part));
+    private static void collect(@Nullable RawCursor found, FieldPath path, int part, Consumer<RawCursor> values) {
         if (found == null) {
             return;
         }
         if (part == path.length() - 1) {
             values.accept(found);
         } else if (found.isDocument() || (found.isArray() && path.index(part + 1) >= 0)) {
-            collect(found.document(), path, part + 1, values);
+            collect(found.document().find(path.part(part + 1)), path, part + 1, values);
         } else if (found.isArray()) {
             for (RawCursor element = found.document().cursor(); element.next(); ) {
                 if (element.isDocument()) {
-                    collect(element.document(), path, part + 1, values);
+                    collect(element.document().find(path.part(part + 1)), path, part + 1, values);
                 }
             }
         }

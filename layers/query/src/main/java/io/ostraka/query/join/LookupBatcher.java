@@ -11,6 +11,8 @@ import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
+import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayDeque;
@@ -34,7 +36,7 @@ import org.jspecify.annotations.Nullable;
  * network requests. The first batch holds a page of results and later ones double, so that a small limit returns quickly.
  */
 @NullMarked
-final class LookupBatcher implements DocumentStream {
+final class LookupBatcher extends RowStream {
     private static final int DOCUMENTS_MAX = 1_000;
     /** A batch of up to this many documents reserves no memory in advance. */
     private static final int FEW_DOCUMENTS = 16;
@@ -51,22 +53,23 @@ final class LookupBatcher implements DocumentStream {
     private final BsonDocument let;
     private final IndexKeys keys;
     private final DocumentTest hasNothing;
-    private final DocumentStream input;
+    private final RowStream input;
     private final RunContext context;
     private final Deque<Waiting> ahead = new ArrayDeque<>();
     private final OperatorMemory memory;
     private @Nullable Waiting current;
     private int documents = FEW_DOCUMENTS;
+    private long waitingBytes;
     private boolean stopped;
 
-    /** An input document and its matches, which are null if they were not fetched. */
+    /** An input row and its matches, which are null if they were not fetched. */
     private static final class Waiting {
-        private final RawDocument document;
+        private final PipelineRow row;
         private @Nullable List<RawDocument> found;
         private int last;
 
-        private Waiting(RawDocument document) {
-            this.document = document;
+        private Waiting(PipelineRow row) {
+            this.row = row;
         }
 
         /** Adds a match once, even if several of its values match; {@code number} identifies it, from 1. */
@@ -78,7 +81,8 @@ final class LookupBatcher implements DocumentStream {
         }
     }
 
-    private LookupBatcher(String from, JoinKey key, BsonDocument let, DocumentStream input, RunContext context) {
+    private LookupBatcher(String from, JoinKey key, BsonDocument let, RowStream input, RunContext context) {
+        super(input.slots(), input);
         this.from = from;
         this.memory = new OperatorMemory("$lookup", context);
         this.key = key;
@@ -91,8 +95,8 @@ final class LookupBatcher implements DocumentStream {
     }
 
     /** Returns empty if the subpipeline must run per document, or if the field may be an array position. */
-    static Optional<LookupBatcher> of(Stage.Lookup stage, DocumentStream input, RunContext context) {
-        return JoinKey.of(stage)
+    static Optional<LookupBatcher> of(Stage.Lookup stage, RowStream input, RunContext context) {
+        return JoinKey.of(stage, input.slots(), context)
                 .map(key -> new LookupBatcher(
                         stage.from().orElseThrow(), key, stage.outer().toLet(), input, context));
     }
@@ -107,13 +111,12 @@ final class LookupBatcher implements DocumentStream {
     }
 
     @Override
-    public @Nullable RawDocument next() {
+    public @Nullable PipelineRow nextRow() {
         if (ahead.isEmpty()) {
             documents = stopped ? 1 : documents;
             boolean roomy = documents > FEW_DOCUMENTS && memory.tryHold(BYTES_ENOUGH);
-            input.batch(documents, roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES)
-                    .forEach(document -> ahead.add(new Waiting(document)));
-            if (!memory.tryHold(waitingBytes())) {
+            readAhead(roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES);
+            if (!memory.tryHold(waitingBytes)) {
                 documents = 1;
             } else if (ahead.size() > 1) {
                 fetchMatches();
@@ -121,7 +124,7 @@ final class LookupBatcher implements DocumentStream {
             documents = Math.min(DOCUMENTS_MAX, documents * 2);
         }
         current = ahead.poll();
-        return current == null ? null : current.document;
+        return current == null ? null : current.row;
     }
 
     /** Returns the matches of the last document, if they were fetched. */
@@ -129,10 +132,16 @@ final class LookupBatcher implements DocumentStream {
         return Optional.ofNullable(requireNonNull(current).found);
     }
 
-    private long waitingBytes() {
-        return ahead.stream()
-                .mapToLong(each -> each.document.sizeWithMetadata())
-                .sum();
+    private void readAhead(long enoughBytes) {
+        waitingBytes = 0;
+        while (ahead.size() < documents && waitingBytes < enoughBytes) {
+            PipelineRow row = input.nextRow();
+            if (row == null) {
+                return;
+            }
+            ahead.add(new Waiting(row));
+            waitingBytes += row.size() + row.metadata().size();
+        }
     }
 
     private void fetchMatches() {
@@ -140,7 +149,7 @@ final class LookupBatcher implements DocumentStream {
         Collection<Waiting> withoutValue = new ArrayList<>();
         BsonArray values = new BsonArray();
         for (Waiting each : ahead) {
-            Optional<List<BsonValue>> local = local(each.document);
+            Optional<List<BsonValue>> local = local(each.row);
             if (local.isEmpty()) {
                 continue;
             }
@@ -169,7 +178,7 @@ final class LookupBatcher implements DocumentStream {
                 .map(condition -> RawDocument.of(new BsonDocument("$match", condition)))
                 .toList();
         long bytes = 0;
-        long waiting = waitingBytes();
+
         int count = 0;
         try (DocumentStream stream = context.foreign().read(Optional.of(from), pipeline, let)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {
@@ -178,7 +187,7 @@ final class LookupBatcher implements DocumentStream {
                 int number = ++count;
                 bytes += document.size();
                 stopped |= key.narrows() && count > MAX_CANDIDATES * (values.size() + 2);
-                if (stopped || bytes > FOUND_BYTES_MAX || !memory.tryHold(waiting + bytes)) {
+                if (stopped || bytes > FOUND_BYTES_MAX || !memory.tryHold(waitingBytes + bytes)) {
                     return false;
                 }
                 for (KeyString value : keys.of(document).keys()) {
@@ -195,10 +204,9 @@ final class LookupBatcher implements DocumentStream {
         return true;
     }
 
-    /** Returns a document's join values, or empty unless they are a few plain values. */
-    private Optional<List<BsonValue>> local(RawDocument document) {
-        return Optional.of(key.local().apply(document, context))
-                .filter(all -> all.stream().allMatch(JoinValues::isPlain));
+    /** Returns a row's join values, or empty unless they are a few plain values. */
+    private Optional<List<BsonValue>> local(PipelineRow row) {
+        return Optional.of(key.local().apply(row)).filter(all -> all.stream().allMatch(JoinValues::isPlain));
     }
 
     @Override

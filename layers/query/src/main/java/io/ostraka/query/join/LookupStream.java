@@ -11,7 +11,6 @@ import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
-import io.ostraka.query.run.Slots;
 import io.ostraka.query.search.FusionStep;
 import io.ostraka.query.search.SearchQuery;
 import io.ostraka.query.stage.BlockingStage;
@@ -26,6 +25,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -34,14 +34,19 @@ import org.jspecify.annotations.Nullable;
 /** Runs {@code $lookup}: adds an array of foreign matches to each document. */
 @NullMarked
 public final class LookupStream extends RowStream {
+    /** A larger row is encoded first. It may keep a whole unwound array alive, which would leave no room for a batch. */
+    private static final int MAX_CHANGED_ROW_BYTES = 4 << 10;
+
     private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
     private final CandidateStages candidateStages;
     private final Optional<LookupBatcher> ahead;
-    private final DocumentStream input;
+    private final RowStream input;
     private final RunContext context;
     private final FieldSetter as;
+    private final Function<PipelineRow, Map<String, BsonValue>> let;
+    private final Optional<Function<PipelineRow, BsonDocument>> equality;
     private final int uncorrelatedStages;
     private @Nullable RawCursor sameForAll;
     private @Nullable SpillableList<RawDocument> heldForAll;
@@ -52,9 +57,14 @@ public final class LookupStream extends RowStream {
     public LookupStream(
             Stage.Lookup stage,
             BiFunction<List<RawDocument>, Variables, SubPipeline> parser,
-            DocumentStream input,
+            RowStream rows,
             RunContext context) {
-        super(new Slots(), input);
+        super(rows.slots(), rows);
+        RowStream input = encodingLargeRows(rows);
+        let = Variables.prepare(stage.let(), slots(), context);
+        equality = stage.equality()
+                .map(fields -> JoinValues.local(fields.local(), slots())
+                        .andThen(values -> new BsonDocument("$match", JoinValues.filter(fields.foreign(), values))));
         this.as = new FieldSetter(stage.as(), slots());
 
         this.stage = stage;
@@ -73,44 +83,53 @@ public final class LookupStream extends RowStream {
         this.input = ahead.isPresent() ? ahead.get() : input;
     }
 
-    /** Returns the input. Call {@link #matches} for each document before reading the next. */
-    public DocumentStream documents() {
+    private static RowStream encodingLargeRows(RowStream rows) {
+        return new RowStream(rows.slots(), rows) {
+            @Override
+            public @Nullable PipelineRow nextRow() {
+                PipelineRow row = rows.nextRow();
+                return row == null || row.size() <= MAX_CHANGED_ROW_BYTES ? row : row.encoded();
+            }
+        };
+    }
+
+    /** Returns the input. Call {@link #matches} for each row before reading the next. */
+    public RowStream input() {
         return input;
     }
 
     @Override
     public @Nullable PipelineRow nextRow() {
-        RawDocument document = input.next();
-        if (document == null) {
+        PipelineRow row = input.nextRow();
+        if (row == null) {
             return null;
         }
         context.interruption().check();
-        PipelineRow result = new PipelineRow(slots(), document);
-        as.set(result, joined(document));
+        as.set(row, joined(row));
         memory.hold(sameForAll == null ? 0 : sameForAll.array().length);
-        return result;
+        return row;
     }
 
     private boolean differsByDocument() {
         return stage.equality().isPresent() || !stage.let().isEmpty() || Objects.equals(random, true);
     }
 
-    private RawCursor joined(RawDocument document) {
+    private RawCursor joined(PipelineRow row) {
         if (differsByDocument()) {
-            return read(document);
+            return read(row);
         }
         if (sameForAll == null) {
-            sameForAll = read(document);
+            sameForAll = read(row);
         }
         return sameForAll;
     }
 
-    /** Streams a document's matches. Uncorrelated results are read once and cached. */
-    public DocumentStream matches(RawDocument document) {
+    /** Streams a row's matches. Uncorrelated results are read once and cached. */
+    public DocumentStream matches(PipelineRow row) {
         if (differsByDocument()) {
-            return open(document);
+            return open(row);
         }
-        return DocumentStream.of(heldForAll == null ? hold(open(document)) : heldForAll);
+        return DocumentStream.of(heldForAll == null ? hold(open(row)) : heldForAll);
     }
 
     private SpillableList<RawDocument> hold(DocumentStream stream) {
@@ -138,17 +157,16 @@ public final class LookupStream extends RowStream {
         return Optional.ofNullable(heldForAll);
     }
 
-    private DocumentStream open(RawDocument document) {
+    private DocumentStream open(PipelineRow row) {
         Optional<List<RawDocument>> found =
                 uncorrelatedStages > 0 ? uncorrelated() : ahead.flatMap(LookupBatcher::found);
-        Map<String, BsonValue> let = Variables.evaluate(stage.let(), document, context);
+        Map<String, BsonValue> values = let.apply(row);
         if (found.isPresent()) {
-            return candidateStages.open(found.get(), let);
+            return candidateStages.open(found.get(), values);
         }
-        Variables variables = stage.outer().with(let);
+        Variables variables = stage.outer().with(values);
         List<RawDocument> pipeline = new ArrayList<>(stage.pipeline());
-        stage.equality()
-                .ifPresent(equality -> pipeline.add(sourceLength(pipeline), RawDocument.of(match(equality, document))));
+        equality.ifPresent(match -> pipeline.add(sourceLength(pipeline), RawDocument.of(match.apply(row))));
         DocumentStream matches = context.foreign().read(stage.from(), pipeline, variables.toLet());
         if (random == null) {
             random = matches.isRandom();
@@ -172,10 +190,10 @@ public final class LookupStream extends RowStream {
         return 0;
     }
 
-    private RawCursor read(RawDocument document) {
+    private RawCursor read(PipelineRow row) {
         RawBuilder found = new RawBuilder().openArray("");
         int at = 0;
-        try (DocumentStream stream = open(document)) {
+        try (DocumentStream stream = open(row)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {
                 context.interruption().check();
                 memory.hold(OperatorMemory.ENCODING_COPIES * ((long) found.size() + next.size()));
@@ -189,11 +207,6 @@ public final class LookupStream extends RowStream {
             }
         }
         return found.buildValue();
-    }
-
-    private static BsonDocument match(Stage.Equality equality, RawDocument document) {
-        return new BsonDocument(
-                "$match", JoinValues.filter(equality.foreign(), JoinValues.local(document, equality.local())));
     }
 
     @Override

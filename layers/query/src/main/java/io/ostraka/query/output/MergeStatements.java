@@ -12,7 +12,9 @@ import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.KeyStringBuilder;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Variables;
+import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.query.run.Slots;
 import io.ostraka.query.stage.Stage;
 import io.ostraka.query.value.StoredValues;
 import io.ostraka.query.value.Values;
@@ -22,6 +24,7 @@ import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Set;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -44,6 +47,8 @@ public final class MergeStatements {
     private final List<FieldPath> on;
     private final List<String> onNames;
     private final RunContext context;
+    private final Slots slots = new Slots();
+    private final Function<PipelineRow, Map<String, BsonValue>> let;
     private final Supplier<ObjectId> ids;
 
     /**
@@ -58,6 +63,7 @@ public final class MergeStatements {
         this.onNames = on.stream().map(FieldPath::first).toList();
         this.context = context;
         this.ids = ids;
+        this.let = Variables.prepare(merge.let(), slots, context);
     }
 
     /** Rejects a target in an internal database. */
@@ -135,7 +141,7 @@ public final class MergeStatements {
             statement
                     .openDocument("c")
                     .put("new", merge.matched() == Stage.Merge.Matched.PIPELINE ? document : inUpdateOrder(document));
-            Variables.evaluate(merge.let(), document, context).forEach(statement::put);
+            let.apply(new PipelineRow(slots, document)).forEach(statement::put);
             if (merge.matched() != Stage.Merge.Matched.PIPELINE) {
                 statement.put(COMPUTED, true);
             }

@@ -104,7 +104,7 @@ final class StageStreams {
                 GraphPrefetcher ahead = new GraphPrefetcher(lookup, input, context);
                 yield mapping(ahead, document -> GraphLookupExecutor.apply(lookup, document, ahead, context));
             }
-            case Stage.Lookup lookup -> new LookupStream(lookup, Pipeline::optimized, input, context);
+            case Stage.Lookup lookup -> new LookupStream(lookup, Pipeline::optimized, RowStream.of(input), context);
             case Stage.Redact redact -> redacting(redact, input, context);
             case Stage.UnionWith union -> new UnionStream(union, input, context);
             case Stage.Out _, Stage.Merge _ ->

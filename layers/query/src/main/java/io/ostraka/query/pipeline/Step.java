@@ -6,6 +6,7 @@ import io.ostraka.query.join.GraphLookupExecutor;
 import io.ostraka.query.join.GraphPrefetcher;
 import io.ostraka.query.join.LookupStream;
 import io.ostraka.query.run.DocumentStream;
+import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
 import java.util.ArrayList;
@@ -47,16 +48,16 @@ record Step(Stage stage, Optional<Stage.Unwind> unwinding) {
         }
         ChunkedJoin join = switch (stage) {
             case Stage.Lookup lookup -> {
-                LookupStream matches = new LookupStream(lookup, Pipeline::optimized, input, context);
-                yield new ChunkedJoin(lookup.as(), matches::matches, matches, matches.documents(), context);
+                LookupStream matches = new LookupStream(lookup, Pipeline::optimized, RowStream.of(input), context);
+                yield new ChunkedJoin(lookup.as(), matches::matches, matches, matches.input(), context);
             }
             case Stage.GraphLookup lookup -> {
                 GraphPrefetcher ahead = new GraphPrefetcher(lookup, input, context);
                 yield new ChunkedJoin(
                         lookup.as(),
-                        document -> GraphLookupExecutor.found(lookup, document, ahead, context),
+                        row -> GraphLookupExecutor.found(lookup, row.encode(), ahead, context),
                         ahead,
-                        ahead,
+                        RowStream.decoding(ahead),
                         context);
             }
             default -> throw new IllegalStateException("only joins are unwound as they run");

@@ -129,9 +129,9 @@ public final class Projector {
                 return row;
             }
             // The estimate includes replaced fields, which encoding releases.
-            RawDocument encoded = row.encode();
+            PipelineRow encoded = row.encoded();
             PipelineRow.checkSize(encoded.size(), top.fields.getLast().name);
-            return new PipelineRow(slots, encoded);
+            return encoded;
         }
     }
 

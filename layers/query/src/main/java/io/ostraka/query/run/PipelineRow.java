@@ -219,6 +219,11 @@ public final class PipelineRow {
         return out.build().withMetadata(stored.metadata());
     }
 
+    /** Returns an equal row without changes, which no longer keeps replaced and removed fields alive. */
+    public PipelineRow encoded() {
+        return changes == null ? this : new PipelineRow(slots, encode());
+    }
+
     /** Appends the fields to the builder's open document. */
     public void writeTo(RawBuilder out) {
         if (changes == null) {
