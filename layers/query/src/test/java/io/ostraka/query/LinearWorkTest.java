@@ -144,4 +144,19 @@ class LinearWorkTest {
         assertThat(isValid(stages)).isTrue();
         assertLinear(stages);
     }
+
+    @Test
+    void aRegularExpressionIsCompiledOnlyWhenItChanges() {
+        String stage =
+                "{$project: {r: {$map: {input: '$pairs', in: {$regexMatch: {input: '$$this.k', regex: '%s'}}}}}}";
+        long plain = work(stage.replace("%s", "^x"), SHORT);
+
+        assertThat(work(stage.replace("%s", "^x" + "[ab]".repeat(200)), SHORT)).isLessThan(2 * plain);
+        Pipeline changing = Pipeline.parse(
+                TestRun.docs("[{$project: {r: {$regexMatch: {input: 'a', regex: '$p', options: '$o'}}}}]"));
+        List<RawDocument> input = TestRun.docs("[{p: 'a'}, {p: 'A'}, {p: 'A', o: 'i'}, {p: 'A'}]");
+        assertThat(changing.open(DocumentStream.of(input), TestRun.CONTEXT).toList())
+                .extracting(result -> result.get("r").asBoolean().getValue())
+                .containsExactly(true, false, true, false);
+    }
 }

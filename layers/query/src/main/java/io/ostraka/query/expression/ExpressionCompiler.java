@@ -227,6 +227,7 @@ final class ExpressionCompiler {
                 operands[i] = _ -> constant;
             }
         }
+        Function.Body body = function.body().prepare();
         boolean stopsAtNull = STOP_AT_NULL.contains(function.name());
         return run -> {
             long mark = run.mark();
@@ -238,7 +239,7 @@ final class ExpressionCompiler {
                 }
             }
             run.beforeCalling(function.name(), values);
-            return run.keep(mark, function.name(), function.body().apply(values, context));
+            return run.keep(mark, function.name(), body.apply(values, context));
         };
     }
 

@@ -29,6 +29,11 @@ record Function(String name, int arityMin, int arityMax, List<String> names, int
     @FunctionalInterface
     interface Body {
         BsonValue apply(BsonValue[] arguments, RunContext context);
+
+        /** Returns the body for one place in one operation, which may keep what it has derived from its arguments. */
+        default Body prepare() {
+            return this;
+        }
     }
 
     /** What a function of one argument computes. */

@@ -21,35 +21,49 @@ import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /** Functions of regular expressions. */
 final class RegexFunctions {
     private static final List<String> NAMES = List.of("input", "regex", "options");
 
     static final List<Function> ALL = List.of(
-            Function.named("$regexFind", 2, NAMES, (arguments, context) -> {
-                BsonArray found = find("$regexFind", arguments, 1, context);
-                return found.isEmpty() ? BsonNull.VALUE : found.get(0);
-            }),
-            Function.named(
-                    "$regexFindAll",
-                    2,
-                    NAMES,
-                    (arguments, context) -> find("$regexFindAll", arguments, Integer.MAX_VALUE, context)),
-            Function.named(
-                    "$regexMatch",
-                    2,
-                    NAMES,
-                    (arguments, context) -> Values.of(
-                            !find("$regexMatch", arguments, 1, context).isEmpty())));
+            function("$regexFind", 1, found -> found.isEmpty() ? BsonNull.VALUE : found.get(0)),
+            function("$regexFindAll", Integer.MAX_VALUE, found -> found),
+            function("$regexMatch", 1, found -> Values.of(!found.isEmpty())));
+
+    private record Compiled(BsonValue regex, BsonValue options, Pattern pattern) {}
+
+    /** The pattern that one call of a function has used last. It is usually a constant. */
+    private @Nullable Compiled last;
 
     private RegexFunctions() {}
 
-    private static BsonArray find(String name, BsonValue[] arguments, int most, RunContext context) {
+    private static Function function(String name, int most, java.util.function.Function<BsonArray, BsonValue> result) {
+        return Function.named(name, 2, NAMES, new Function.Body() {
+            @Override
+            public BsonValue apply(BsonValue[] arguments, RunContext context) {
+                return prepare().apply(arguments, context);
+            }
+
+            @Override
+            public Function.Body prepare() {
+                RegexFunctions call = new RegexFunctions();
+                return (arguments, context) -> result.apply(call.find(name, arguments, most, context));
+            }
+        });
+    }
+
+    private BsonArray find(String name, BsonValue[] arguments, int most, RunContext context) {
         if (Values.isNullish(arguments[0]) || Values.isNullish(arguments[1])) {
             return new BsonArray();
         }
-        Pattern pattern = pattern(name, arguments);
+        Compiled compiled = last;
+        if (compiled == null || !compiled.regex.equals(arguments[1]) || !compiled.options.equals(arguments[2])) {
+            compiled = new Compiled(arguments[1], arguments[2], pattern(name, arguments));
+            last = compiled;
+        }
+        Pattern pattern = compiled.pattern;
         if (!arguments[0].isString()) {
             throw REGEX_FUNCTION_INVALID.because(
                     "%s needs 'input' to be of type string, found %s", name, Values.typeName(arguments[0]));

@@ -193,7 +193,14 @@ public final class FilterCompiler {
                 && operands.stream()
                         .anyMatch(operand ->
                                 Collation.concerns((byte) operand.getBsonType().getValue()));
-        return concerned ? value -> test.test(value == null ? null : collation.fold(value)) : test;
+        // An array or a document compares with a string by its type alone.
+        boolean nested = operands.stream().anyMatch(operand -> operand.isArray() || operand.isDocument());
+        return concerned
+                ? value -> test.test(
+                        value == null || (!nested && (value.isArray() || value.isDocument()))
+                                ? value
+                                : collation.fold(value))
+                : test;
     }
 
     /** All tests on one element of an array. An element that is an array itself is taken whole. */

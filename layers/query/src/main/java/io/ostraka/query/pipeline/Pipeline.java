@@ -119,7 +119,7 @@ public record Pipeline(List<Stage> stages) implements SubPipeline {
     /** Parses a pipeline and reorders it for execution. */
     public static Pipeline optimized(List<RawDocument> documents, Variables variables) {
         Pipeline parsed = parse(documents, variables);
-        if (parsed.stages.size() < 2
+        if (parsed.stages.isEmpty()
                 || parsed.hasOwnDocuments()
                 || !parsed.metadata().isEmpty()) {
             return parsed;

@@ -104,10 +104,12 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
         }
 
         private boolean mayHaveBelow(String path) {
-            return weights.keySet().stream()
-                    .anyMatch(each -> each.startsWith(path)
-                            && each.length() > path.length()
-                            && each.charAt(path.length()) == '.');
+            for (String each : weights.keySet()) {
+                if (each.length() > path.length() && isAtOrBelow(each, path)) {
+                    return true;
+                }
+            }
+            return false;
         }
 
         private void value(RawCursor value, CharSequence path, Integer weight, String language) {
@@ -127,7 +129,9 @@ public record TextRules(Map<String, Integer> weights, String language, String ov
         }
 
         private boolean isLanguage(String path) {
-            return !weights.containsKey(path) && FieldPath.of(path).last().equals(override);
+            return path.endsWith(override)
+                    && !weights.containsKey(path)
+                    && FieldPath.of(path).last().equals(override);
         }
     }
 }
