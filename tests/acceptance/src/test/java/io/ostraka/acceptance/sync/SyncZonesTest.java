@@ -1,14 +1,27 @@
 package io.ostraka.acceptance.sync;
 
+import static io.ostraka.acceptance.tenants.MarkedTenant.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.MongoClients;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.sync.client.Bsons;
+import io.ostraka.sync.client.DocumentId;
+import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.state.RangeLog;
+import io.ostraka.sync.state.RetryQueue;
+import io.ostraka.sync.state.StateStore;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
+import java.util.Map;
+import java.util.Optional;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
@@ -94,6 +107,46 @@ class SyncZonesTest {
                     .filteredOn(index -> new Document("zone", "EU").equals(index.get("global")))
                     .extracting(index -> index.get("name"))
                     .containsExactlyInAnyOrder("e", "n");
+        }
+    }
+
+    @Test
+    void theStoredProgressHasNoIdOfAZonedCollection() {
+        try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(1));
+                Side target = new Side(1, ClusterSettings.DEFAULT.withShards(1));
+                Endpoint from = new Endpoint("source", _ -> MongoClients.create(source.uri));
+                Endpoint to = new Endpoint("target", _ -> MongoClients.create(target.uri))) {
+            target.admin("{addShardToZone: 'shard0', zone: 'EU'}");
+            target.admin("{updateZoneKeyRange: 'shop.users', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            source.collection("users")
+                    .insertMany(IntStream.range(0, 400)
+                            .mapToObj(i -> Bsons.encode(Bsons.doc("_id", MARKER + i, "padding", "x".repeat(100_000))))
+                            .toList());
+            RangeLog log = new StateStore(to).copied();
+            RetryQueue queue = new RetryQueue(from, to);
+            DocumentId id = DocumentId.of(source.collection("users").find().first());
+
+            List<RangeLog.Task> tasks = log.remaining(from, "shop.users", "first", true);
+            log.finish(tasks.get(1));
+            queue.add("shop.users", Map.of(id, "a duplicate key"));
+            queue.add("shop.users", Map.of(id, "the same key"));
+
+            assertThat(tasks).hasSize(3);
+            assertThat(tasks.get(1).range().min().getString("_id").getValue()).startsWith(MARKER);
+            assertThat(log.remaining(from, "shop.users", "first", true)).containsExactly(tasks.get(0), tasks.get(2));
+            assertThat(queue.page(Optional.empty()))
+                    .extracting(RetryQueue.Entry::id)
+                    .containsExactly(id);
+            for (String suffix : List.of("_copied", "_retries")) {
+                assertThat(to.list(StateStore.PREFIX + suffix, Bsons.doc()))
+                        .singleElement()
+                        .extracting(
+                                stored -> new String(RawDocument.of(stored).toByteArray(), StandardCharsets.ISO_8859_1))
+                        .asString()
+                        .doesNotContain(MARKER);
+            }
+            queue.remove(queue.page(Optional.empty()));
+            assertThat(queue.page(Optional.empty())).isEmpty();
         }
     }
 }

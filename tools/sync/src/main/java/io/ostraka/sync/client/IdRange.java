@@ -25,7 +25,7 @@ public record IdRange(BsonDocument min, BsonDocument max) {
     }
 
     /** Samples the bounds between ranges of similar size. */
-    public static List<BsonDocument> bounds(Endpoint side, String namespace, long bytes) {
+    public static List<RawBsonDocument> bounds(Endpoint side, String namespace, long bytes) {
         long ranges = Math.min(MAX_RANGES, bytes / RANGE_BYTES + 1);
         if (ranges == 1) {
             return List.of();
@@ -44,7 +44,7 @@ public record IdRange(BsonDocument min, BsonDocument max) {
                 .into(new ArrayList<>());
         return IntStream.range(1, sample.size())
                 .filter(i -> i % SAMPLES_PER_RANGE == 0)
-                .<BsonDocument>mapToObj(sample::get)
+                .mapToObj(sample::get)
                 .toList();
     }
 

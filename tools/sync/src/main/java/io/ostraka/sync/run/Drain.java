@@ -136,7 +136,7 @@ final class Drain implements AutoCloseable {
     }
 
     private void requireEmptyQueue() {
-        List<RetryQueue.Entry> waiting = sides.store().retries().page(Optional.empty());
+        List<RetryQueue.Entry> waiting = sides.retries().page(Optional.empty());
         if (!waiting.isEmpty()) {
             throw new SyncException("Cannot copy " + waiting.getFirst() + ".");
         }

@@ -72,7 +72,7 @@ public record StateStore(Endpoint side) {
     }
 
     public void forget(String namespace) {
-        retries().forget(doc("namespace", namespace));
+        side.collection(RetryQueue.COLLECTION).deleteMany(doc("namespace", namespace));
         copied().forget(doc("_id", namespace));
         verified().forget(doc("_id", namespace));
         forgetSuspended(namespace);
@@ -82,7 +82,7 @@ public record StateStore(Endpoint side) {
     /** Removes the job last, so that an interrupted removal can be repeated. */
     public void clear(Runnable guard) {
         guard.run();
-        retries().forget(doc());
+        side.collection(RetryQueue.COLLECTION).deleteMany(doc());
         guard.run();
         copied().forget(doc());
         guard.run();
@@ -99,10 +99,6 @@ public record StateStore(Endpoint side) {
 
     public RangeLog verified() {
         return new RangeLog(side, PREFIX + "_verified");
-    }
-
-    public RetryQueue retries() {
-        return new RetryQueue(side);
     }
 
     /** Starts a verification, unless an interrupted one of the same subject can resume. Returns whether it resumes. */

@@ -145,7 +145,7 @@ final class Copier {
         InsertBuffer inserts = new InsertBuffer(sides.target(), collection, guard, (bytes, rejected) -> {
             // The follower or an interrupted copy has already written these documents.
             DocumentId.groups(rejected.keySet())
-                    .forEach(ids -> sides.store().retries().add(collection.namespace(), refresher.refresh(ids)));
+                    .forEach(ids -> sides.retries().add(collection.namespace(), refresher.refresh(ids)));
             shown.advance(bytes);
             sides.workers().throttle(bytes);
         });

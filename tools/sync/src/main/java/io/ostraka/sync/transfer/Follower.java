@@ -153,8 +153,7 @@ public final class Follower implements AutoCloseable {
                         }
                     });
                 } else {
-                    groups.forEach(
-                            ids -> tasks.add(() -> sides.store().retries().add(namespace, refresher.refresh(ids))));
+                    groups.forEach(ids -> tasks.add(() -> sides.retries().add(namespace, refresher.refresh(ids))));
                 }
             });
         }
@@ -163,7 +162,7 @@ public final class Follower implements AutoCloseable {
     }
 
     private void retryQueued(Reconciler reconciler) {
-        RetryQueue queue = sides.store().retries();
+        RetryQueue queue = sides.retries();
         for (List<RetryQueue.Entry> page = queue.page(Optional.empty());
                 !page.isEmpty();
                 page = queue.page(Optional.of(page.getLast()))) {
@@ -201,7 +200,7 @@ public final class Follower implements AutoCloseable {
                         .findFirst()
                         .map(namespace -> "; building indexes of " + namespace)
                         .orElse("")
-                + sides.store().retries().page(Optional.empty()).stream()
+                + sides.retries().page(Optional.empty()).stream()
                         .findFirst()
                         .map(entry -> "; retrying " + entry)
                         .orElse("");

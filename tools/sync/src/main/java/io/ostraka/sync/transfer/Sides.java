@@ -6,6 +6,7 @@ import io.ostraka.sync.client.Output;
 import io.ostraka.sync.client.SyncException;
 import io.ostraka.sync.client.Workers;
 import io.ostraka.sync.state.Job;
+import io.ostraka.sync.state.RetryQueue;
 import io.ostraka.sync.state.StateStore;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
@@ -15,6 +16,10 @@ import org.jspecify.annotations.NullMarked;
 public record Sides(Endpoint source, Endpoint target, Workers workers, Output output) {
     public StateStore store() {
         return new StateStore(target);
+    }
+
+    public RetryQueue retries() {
+        return new RetryQueue(source, target);
     }
 
     public Sides reversed() {

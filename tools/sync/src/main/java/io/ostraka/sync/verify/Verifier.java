@@ -168,7 +168,7 @@ public final class Verifier {
                             .put(id, reason));
         });
         if (repair) {
-            byNamespace.forEach(sides.store().retries()::add);
+            byNamespace.forEach(sides.retries()::add);
         }
     }
 }
