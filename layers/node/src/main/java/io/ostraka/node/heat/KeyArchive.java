@@ -119,6 +119,7 @@ final class KeyArchive {
                 first.startMillis(),
                 windows.getLast().endMillis(),
                 total,
+                windows.stream().mapToLong(KeyHistory.Window::inserts).sum(),
                 KeyHistory.pack(keys));
     }
 

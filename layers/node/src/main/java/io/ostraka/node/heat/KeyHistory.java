@@ -23,7 +23,14 @@ final class KeyHistory {
     private static final int WINDOW_OVERHEAD_BYTES = 96;
 
     /** A collection's reads or writes in one period. {@code keys} holds documents in random order. */
-    record Window(UUID collection, boolean write, long startMillis, long endMillis, long count, RawDocument keys) {
+    record Window(
+            UUID collection,
+            boolean write,
+            long startMillis,
+            long endMillis,
+            long count,
+            long inserts,
+            RawDocument keys) {
         List<RawDocument> firstKeys(int limit) {
             List<RawDocument> first = new ArrayList<>();
             for (RawCursor key = keys.cursor(); first.size() < limit && key.next(); ) {
@@ -33,7 +40,7 @@ final class KeyHistory {
         }
 
         Window thin() {
-            return new Window(collection, write, startMillis, endMillis, count, pack(firstKeys(THINNED_KEYS)));
+            return new Window(collection, write, startMillis, endMillis, count, inserts, pack(firstKeys(THINNED_KEYS)));
         }
 
         long bytes() {

@@ -16,6 +16,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.concurrent.atomic.LongAdder;
 import java.util.function.Supplier;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -39,7 +40,7 @@ public final class KeySampler {
 
     private static final BsonString INSERT = new BsonString("i");
 
-    private record Reservoirs(KeyReservoir reads, KeyReservoir writes) {}
+    private record Reservoirs(KeyReservoir reads, KeyReservoir writes, LongAdder inserts) {}
 
     private final KeyHistory history = new KeyHistory();
     private volatile Map<UUID, Reservoirs> open = new ConcurrentHashMap<>();
@@ -132,6 +133,7 @@ public final class KeySampler {
         long weight = reservoirs.writes().draw();
         if (weight != 0 && header.find("moved") == null) {
             add(reservoirs.writes(), weight, collection, () -> nest(documentKey));
+            reservoirs.inserts().add(INSERT.equals(header.get("op")) ? weight : 0);
         }
     }
 
@@ -179,7 +181,8 @@ public final class KeySampler {
         return found != null || current.size() >= MAX_COLLECTIONS
                 ? found
                 : current.computeIfAbsent(
-                        collection.uuid(), _ -> new Reservoirs(new KeyReservoir(), new KeyReservoir()));
+                        collection.uuid(),
+                        _ -> new Reservoirs(new KeyReservoir(), new KeyReservoir(), new LongAdder()));
     }
 
     /** Discards the samples beyond an age. */
@@ -198,18 +201,29 @@ public final class KeySampler {
         Map<UUID, Reservoirs> finished = open;
         open = new ConcurrentHashMap<>();
         finished.forEach((collection, reservoirs) -> {
-            keep(collection, false, reservoirs.reads().finish(), now);
-            keep(collection, true, reservoirs.writes().finish(), now);
+            keep(collection, false, reservoirs.reads().finish(), 0, now);
+            keep(
+                    collection,
+                    true,
+                    reservoirs.writes().finish(),
+                    reservoirs.inserts().sum(),
+                    now);
         });
         operations.finishWindow(windowStartMillis, now);
         windowStartMillis = now;
         history.expire(now);
     }
 
-    private void keep(UUID collection, boolean write, KeyReservoir.Sample sample, long now) {
+    private void keep(UUID collection, boolean write, KeyReservoir.Sample sample, long inserts, long now) {
         if (sample.count() > 0) {
             history.add(new KeyHistory.Window(
-                    collection, write, windowStartMillis, now, sample.count(), KeyHistory.pack(sample.keys())));
+                    collection,
+                    write,
+                    windowStartMillis,
+                    now,
+                    sample.count(),
+                    inserts,
+                    KeyHistory.pack(sample.keys())));
         }
     }
 
@@ -235,6 +249,7 @@ public final class KeySampler {
                                 .put("startAge", now - window.startMillis())
                                 .put("endAge", now - window.endMillis())
                                 .put("count", window.count())
+                                .put("inserts", window.inserts())
                                 .openArray("keys");
                         int position = 0;
                         for (RawDocument key : window.firstKeys(request.maxKeys())) {

@@ -66,7 +66,7 @@ final class OperationSampler {
             KeyReservoir.Sample sample = reservoir.finish();
             if (sample.count() > 0) {
                 history.add(new KeyHistory.Window(
-                        collection, false, startMillis, endMillis, sample.count(), KeyHistory.pack(sample.keys())));
+                        collection, false, startMillis, endMillis, sample.count(), 0, KeyHistory.pack(sample.keys())));
             }
         });
         history.expire(endMillis);

@@ -47,7 +47,7 @@ class KeySamplingTest {
         RawDocument keys = KeyHistory.pack(
                 IntStream.range(0, 200).mapToObj(KeySamplingTest::key).toList());
         for (int time = 0; time < 50_000; time++) {
-            history.add(new KeyHistory.Window(new UUID(0, 0), true, time, time + 1L, 1_000, keys));
+            history.add(new KeyHistory.Window(new UUID(0, 0), true, time, time + 1L, 1_000, 0, keys));
         }
         List<KeyHistory.Window> windows = history.since(0);
         assertThat(windows.stream().mapToLong(KeyHistory.Window::bytes).sum())
@@ -66,7 +66,7 @@ class KeySamplingTest {
         for (long time = 0; time < day; time += 120_000) {
             RawDocument keys = KeyHistory.pack(Collections.nCopies(8, key(time < day / 4 ? 1 : 2)));
             for (int collection = 0; collection < 60; collection++) {
-                history.add(new KeyHistory.Window(new UUID(0, collection), true, time, time + 2_000, 100, keys));
+                history.add(new KeyHistory.Window(new UUID(0, collection), true, time, time + 2_000, 100, 0, keys));
             }
         }
         List<KeyHistory.Window> windows = history.since(0);

@@ -35,6 +35,7 @@ import org.jspecify.annotations.NullMarked;
 final class HotSpots {
     private static final double MIN_READS_PER_SECOND = 20;
     private static final double MIN_WRITES = 30;
+    private static final double MIN_INSERT_SHARE = 0.05;
     private static final double STANDARD_ERRORS = 4;
     private static final int BURST_FACTOR = 3;
     private static final int KEY_BUDGET = 5_000;
@@ -140,6 +141,9 @@ final class HotSpots {
                                 + "' are monotonic, so writes go to one chunk.",
                         adminCommand(
                                 new Document("shardKeyReport", table.namespace().toString()))));
+            }
+            if (movesOn(accesses)) {
+                continue;
             }
             List<KeySamples.Access> onHot = accesses.stream()
                     .filter(access ->
@@ -258,9 +262,20 @@ final class HotSpots {
         return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
     }
 
-    /** Whether monotonic writes pass through existing chunks, as a backfill does, instead of extending an open-ended one. */
+    /** Whether the load leaves its keys from one period to the next, so that moving or splitting them would not help. */
+    private static boolean movesOn(List<KeySamples.Access> accesses) {
+        List<List<KeySamples.Access>> periods = periods(accesses);
+        return IntStream.range(1, periods.size())
+                .mapToObj(i -> periods.subList(i - 1, i + 1))
+                .anyMatch(pair -> ascends(pair) || ascends(pair.reversed()));
+    }
+
+    /** Whether monotonic writes pass through existing documents or chunks, as a backfill does, instead of extending an open-ended chunk. */
     private static boolean isPassingThrough(RoutingTable table, List<KeySamples.Access> accesses) {
         List<List<KeySamples.Access>> periods = periods(accesses);
+        if (periods.stream().anyMatch(period -> insertShare(period) < MIN_INSERT_SHARE)) {
+            return true;
+        }
         boolean rising = ascends(periods);
         KeySamples.Access latest = quantile(periods.getLast(), rising ? 0.75 : 0.25);
         List<String> fields = table.key().fields();
@@ -272,6 +287,13 @@ final class HotSpots {
         return rising
                 ? Arrays.compareUnsigned(chunk.max(), encoded) < 0
                 : Arrays.compareUnsigned(chunk.min(), encoded) > 0;
+    }
+
+    private static double insertShare(List<KeySamples.Access> accesses) {
+        return accesses.stream()
+                        .mapToDouble(access -> access.weight() * access.window().insertShare())
+                        .sum()
+                / accesses.stream().mapToDouble(KeySamples.Access::weight).sum();
     }
 
     private static List<List<KeySamples.Access>> periods(List<KeySamples.Access> accesses) {

@@ -38,7 +38,14 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
 
     /** One member's reads or writes of a collection. Each key stands for an equal share of {@code count}. */
     record Window(
-            ShardId shard, UUID collection, boolean write, long start, long end, long count, List<BsonDocument> keys) {
+            ShardId shard,
+            UUID collection,
+            boolean write,
+            long start,
+            long end,
+            long count,
+            double insertShare,
+            List<BsonDocument> keys) {
         double countIn(long from, long to) {
             return (double) count * Math.max(0, Math.min(end, to) - Math.max(start, from)) / Math.max(1, end - start);
         }
@@ -89,6 +96,10 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
                         now - number(window, "startAge"),
                         now - number(window, "endAge"),
                         number(window, "count"),
+                        // Members of release 0.7.0 do not count inserts.
+                        window.containsKey("inserts")
+                                ? (double) number(window, "inserts") / number(window, "count")
+                                : 1,
                         list(window, "keys")));
             }
         }
@@ -121,6 +132,7 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
                         window.start,
                         window.end,
                         Math.round((double) window.count * keys.size() / window.keys.size()),
+                        window.insertShare,
                         keys));
             }
         }

@@ -21,6 +21,7 @@ class HotSpotsTest {
                         2_000L * i,
                         2_000L * (i + 1),
                         writesOfFirstShard[i],
+                        1,
                         List.of()))
                 .toList();
         return HotSpots.needsDiagnosis(
