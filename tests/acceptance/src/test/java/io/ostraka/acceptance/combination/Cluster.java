@@ -102,6 +102,7 @@ final class Cluster implements AutoCloseable {
     /** Applies the setup's cluster-wide settings. */
     void configureSharding() {
         query("admin", json("{balancerStop: 1}"));
+        shards().forEach(shard -> Residency.assignZone(this, shard));
         if (setup.splitsEarly()) {
             ChunkActions.setChunkSize(this, setup.scale().chunkMegabytes());
         }
@@ -109,6 +110,9 @@ final class Cluster implements AutoCloseable {
 
     /** Sets the parameters that a member forgets when it restarts. */
     void configure(MemberProcess member) {
+        if (Residency.applies(this)) {
+            query(member.address(), "admin", json("{profile: 0, slowms: 0}"));
+        }
         if (setup.ingestsSmallRanges()) {
             member.member().engine().files().setMinTableBytes(0);
         }

@@ -24,6 +24,7 @@ import org.bson.BsonString;
 final class Documents {
     static final int DIGITS = 10;
     static final int TAGS = 12;
+    static final String UNIQUE_PREFIX = "uniq-";
     static final long DAY_MILLIS = 86_400_000;
 
     private static final long FIRST_DAY_MILLIS =
@@ -40,7 +41,7 @@ final class Documents {
 
     /** Returns the fields that never change and that no two documents share. */
     static BsonDocument identity(int id) {
-        return new BsonDocument("_id", new BsonInt32(id)).append("u", new BsonString("u" + id));
+        return new BsonDocument("_id", new BsonInt32(id)).append("u", new BsonString(UNIQUE_PREFIX + id));
     }
 
     static BsonDocument draw(int id, Model model, Random random) {

@@ -75,7 +75,9 @@ final class FinalState {
         cluster.eventually(() -> {
             assertCompliant(cluster, turn.slot());
             Map<String, Long> bytesByShard = new HashMap<>();
-            cluster.shards().forEach(shard -> bytesByShard.put(shard, 0L));
+            cluster.shards().stream()
+                    .filter(shard -> Residency.holdsData(cluster, shard))
+                    .forEach(shard -> bytesByShard.put(shard, 0L));
             long unsplittable = 0;
             for (BsonDocument chunk : cluster.chunks(turn.slot())) {
                 Map<byte[], Long> keys = bytesByKey.subMap(

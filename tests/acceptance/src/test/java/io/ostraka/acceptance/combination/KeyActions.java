@@ -64,7 +64,13 @@ final class KeyActions {
     private KeyActions() {}
 
     private static BsonDocument drawKey(Turn turn) {
-        return json(turn.pick(turn.collection().isTimeSeries() ? SERIES_KEYS : KEYS));
+        return json(turn.pick(
+                turn.collection().isTimeSeries() ? SERIES_KEYS : KEYS, key -> isAllowed(turn, key.contains("u:"))));
+    }
+
+    /** Chunk bounds may leave a zone, so a run that looks for the values of {@code u} keeps it out of shard keys. */
+    private static boolean isAllowed(Turn turn, boolean usesUniqueField) {
+        return !usesUniqueField || !Residency.applies(turn.cluster());
     }
 
     /** Returns a command with a key, which has the simple collation, and with a drawn layout. */
@@ -93,6 +99,16 @@ final class KeyActions {
 
     static void shard(Turn turn) {
         changeKey(turn, sharding(turn));
+    }
+
+    /** Shards an empty collection, all of whose keys are in one zone. */
+    static void shardInZone(Turn turn) {
+        BsonDocument key = turn.collection().kind() == CollectionKind.COLLATED ? json("{k: 1}") : drawKey(turn);
+        BsonDocument range = json("{updateZoneKeyRange: '%s'}", turn.slot());
+        range.putAll(Residency.wholeRange(key));
+        turn.cluster().admin(range);
+        turn.cluster().admin(withKey(turn, "shardCollection", key).append("globalUniqueIndexes", BsonBoolean.FALSE));
+        turn.collection().shardKey = Optional.of(key);
     }
 
     /** Tries a few keys, without concurrent writes. */
@@ -166,14 +182,19 @@ final class KeyActions {
 
     private static void refine(Turn turn) {
         BsonDocument key = turn.collection().shardKey.orElseThrow().clone();
-        key.putIfAbsent(turn.pick(List.of("t", "_id", "u")), new BsonInt32(1));
+        key.putIfAbsent(
+                turn.pick(List.of("t", "_id", "u"), field -> isAllowed(turn, field.equals("u"))), new BsonInt32(1));
         indexKey(turn, key);
         changeKey(turn, json("{refineCollectionShardKey: '%s', key: %s}", turn.slot(), key));
     }
 
     private static BsonDocument resharding(Turn turn) {
-        return withKey(turn, "reshardCollection", drawKey(turn))
-                .append("forceRedistribution", BsonBoolean.TRUE)
+        BsonDocument command = withKey(turn, "reshardCollection", drawKey(turn));
+        // Without new zones, the resharding must keep the old ones or be refused.
+        if (Residency.applies(turn.cluster()) && turn.random().nextInt(4) > 0) {
+            command.put("zones", Json.array(List.of(Residency.wholeRange(command.getDocument("key")))));
+        }
+        return command.append("forceRedistribution", BsonBoolean.TRUE)
                 .append("numInitialChunks", new BsonInt32(1 + turn.random().nextInt(5)));
     }
 

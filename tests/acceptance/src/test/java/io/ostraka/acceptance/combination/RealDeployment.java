@@ -35,7 +35,7 @@ import org.bson.BsonInt32;
 
 /** A config server, two shards and two routers in this JVM, on sockets and the real clock. Each member has its own store and log. */
 final class RealDeployment implements Deployment, AutoCloseable {
-    private static final String SECOND_SHARD = "shard1";
+    static final String SECOND_SHARD = "shard1";
     private static final Balancer.Limits BALANCER = new Balancer.Limits(
             Duration.ofMillis(50),
             Duration.ofMillis(300),
@@ -65,17 +65,17 @@ final class RealDeployment implements Deployment, AutoCloseable {
                     deployment.shardKind = MemberProcess.Kind.ALONE;
                     deployment.initiate(FIRST_SHARD, members);
                 } else {
-                    deployment.assemble(members);
+                    deployment.assemble(members, FIRST_SHARD, SECOND_SHARD);
                 }
                 workload.accept(deployment);
             }
         });
     }
 
-    private void assemble(int members) {
+    void assemble(int members, String... shards) {
         initiate(CONFIG, 1);
         startRouters();
-        for (String shard : List.of(FIRST_SHARD, SECOND_SHARD)) {
+        for (String shard : shards) {
             initiate(shard, members);
             admin(
                     routers().getFirst(),

@@ -160,6 +160,7 @@ final class Run {
 
     private boolean applies(Step step) {
         return (cluster.hasRouters() || ReplicaSetStart.allows(step.action()))
+                && (!Residency.applies(cluster) || Residency.allows(step.action()))
                 && step.action().applies().test(turn(step));
     }
 

@@ -56,12 +56,15 @@ final class ShapeActions {
         // Only one collection is large, because every step reads all of them.
         Setup.Scale scale =
                 turn.slot().equals(Slot.ALL.getFirst()) ? turn.model().scale() : Setup.Scale.SMALL;
-        CollectionKind kind = turn.pick(scale.kinds());
+        boolean zoned = Residency.applies(turn.cluster());
+        CollectionKind kind = turn.pick(scale.kinds(), each -> !zoned || each != CollectionKind.CAPPED);
         BsonDocument command = json("{create: '%s'}", turn.name());
         command.putAll(json(kind.options));
         turn.cluster().change(turn.database(), command);
         turn.model().create(turn.slot(), kind);
-        if (turn.cluster().hasRouters() && turn.random().nextInt(3) == 0) {
+        if (zoned) {
+            KeyActions.shardInZone(turn);
+        } else if (turn.cluster().hasRouters() && turn.random().nextInt(3) == 0) {
             KeyActions.shard(turn);
         }
         WriteActions.insert(turn, scale.batch());
@@ -74,7 +77,11 @@ final class ShapeActions {
     }
 
     static void createIndex(Turn turn, IndexKind kind) {
-        BsonDocument command = json("{createIndexes: '%s', indexes: [%s]}", turn.name(), kind.definition());
+        BsonDocument definition = kind.definition();
+        if (Residency.applies(turn.cluster()) && turn.random().nextBoolean()) {
+            definition.replace("global", json("{zone: '%s'}", Residency.ZONE));
+        }
+        BsonDocument command = json("{createIndexes: '%s', indexes: [%s]}", turn.name(), definition);
         if (!turn.collection().indexes.contains(kind)
                 && turn.underLoad(() -> turn.cluster().attempt(turn.database(), command))) {
             turn.collection().indexes.add(kind);

@@ -42,7 +42,10 @@ final class TopologyActions {
     private static boolean canDrain(Turn turn) {
         return !(turn.cluster().deployment() instanceof HostDeployment)
                 && turn.model().allowsMigrations()
-                && turn.cluster().shards().size() > 1;
+                && turn.cluster().shards().stream()
+                                .filter(shard -> Residency.holdsData(turn.cluster(), shard))
+                                .count()
+                        > 1;
     }
 
     private static void createDatabase(Turn turn) {
@@ -105,5 +108,6 @@ final class TopologyActions {
                         : json(
                                 "{addShard: '%s'}",
                                 cluster.deployment().members(name).getFirst().connectionString()));
+        Residency.assignZone(cluster, name);
     }
 }

@@ -4,11 +4,6 @@ import static io.ostraka.acceptance.tenants.MarkedTenant.MARKER;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import ch.qos.logback.classic.Level;
-import ch.qos.logback.classic.Logger;
-import ch.qos.logback.classic.spi.ILoggingEvent;
-import ch.qos.logback.classic.spi.ThrowableProxyUtil;
-import ch.qos.logback.core.AppenderBase;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -17,6 +12,7 @@ import com.mongodb.client.MongoDatabase;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.MarkedFiles;
+import io.ostraka.acceptance.support.MarkedLog;
 import io.ostraka.acceptance.undo.UndoRun;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
@@ -24,10 +20,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Map;
-import java.util.Queue;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentLinkedQueue;
-import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
@@ -35,7 +28,6 @@ import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
-import org.slf4j.LoggerFactory;
 
 /**
  * Runs a fixed workload on EU documents that carry a marker, and searches the other members' files and the log for it.
@@ -52,33 +44,15 @@ class ZoneResidencyTest {
     @TempDir
     Path directory;
 
-    private final Queue<String> markedLogEntries = new ConcurrentLinkedQueue<>();
-    private final AtomicInteger logEntries = new AtomicInteger();
     private MongoClient client;
     private MongoDatabase saas;
     private Admin admin;
 
     @Test
     void markedDocumentsReachNoOtherZoneNoConfigServerAndNoLog() {
-        Logger root = (Logger) LoggerFactory.getLogger(Logger.ROOT_LOGGER_NAME);
-        AppenderBase<ILoggingEvent> log = new AppenderBase<>() {
-            @Override
-            protected void append(ILoggingEvent event) {
-                String text = event.getFormattedMessage()
-                        + event.getKeyValuePairs()
-                        + ThrowableProxyUtil.asString(event.getThrowableProxy());
-                logEntries.incrementAndGet();
-                if (text.contains(MARKER)) {
-                    markedLogEntries.add(text);
-                }
-            }
-        };
-        log.start();
-        root.addAppender(log);
-        Level level = root.getLevel();
-        root.setLevel(Level.INFO);
         Path data = directory.resolve("data");
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
+        try (MarkedLog log = new MarkedLog(List.of(MARKER));
+                EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
                         .withShards(3)
                         .withFolder(data)
                         .withSlowMillis(0)
@@ -93,17 +67,12 @@ class ZoneResidencyTest {
             sampleQueries();
             copyAndRestore(cluster.connectionString());
             moveData();
-        } finally {
-            root.detachAppender(log);
-            root.setLevel(level);
+            log.assertUnmarked();
         }
-
         assertThat(MarkedFiles.with(data, MARKER))
                 .extracting(file -> data.relativize(file).toString())
                 .isNotEmpty()
                 .allMatch(file -> file.startsWith("shard1") || file.startsWith("shard2"));
-        assertThat(logEntries).hasPositiveValue();
-        assertThat(markedLogEntries).isEmpty();
     }
 
     /** Runs a command in which {@code @} stands for the marker. */
