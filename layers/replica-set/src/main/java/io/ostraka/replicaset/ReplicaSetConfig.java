@@ -39,6 +39,9 @@ import org.bson.types.ObjectId;
 public record ReplicaSetConfig(String name, int version, long term, List<Member> members, BsonDocument settings) {
     private static final String ELECTION_TIMEOUT = "electionTimeoutMillis";
     private static final int SHOWN_ELECTION_TIMEOUT = 10_000;
+    /** Confirms that the shown timeout is meant as a constant. It applies to one reconfiguration, and is not stored. */
+    private static final String FIX_ELECTION_TIMEOUT = "fixElectionTimeout";
+
     private static final String SET_ID = "replicaSetId";
 
     /** As in MongoDB. */
@@ -147,6 +150,7 @@ public record ReplicaSetConfig(String name, int version, long term, List<Member>
             "catchUpTimeoutMillis",
             "chainingAllowed",
             ELECTION_TIMEOUT,
+            FIX_ELECTION_TIMEOUT,
             "getLastErrorDefaults",
             "getLastErrorModes",
             "heartbeatIntervalMillis",
@@ -181,6 +185,10 @@ public record ReplicaSetConfig(String name, int version, long term, List<Member>
             throw invalid(
                     "settings.getLastErrorDefaults can only be { w: 1, wtimeout: 0 }. To change what writes wait for,"
                             + " run db.adminCommand({setDefaultRWConcern: 1, defaultWriteConcern: {...}})");
+        }
+        if (config.settings().containsKey(FIX_ELECTION_TIMEOUT)
+                && !(truth(config.settings(), FIX_ELECTION_TIMEOUT) && config.electionTimeoutMillis() > 0)) {
+            throw invalid("settings.fixElectionTimeout can only be true, and needs settings.electionTimeoutMillis");
         }
         for (String field : POSITIVE_SETTINGS) {
             double value = number(config.settings(), field, 1);
@@ -359,7 +367,7 @@ public record ReplicaSetConfig(String name, int version, long term, List<Member>
 
     /** Treats the value that {@code rs.conf()} shows for the default election timeout as unset. */
     ReplicaSetConfig withoutShownElectionTimeout() {
-        if (electionTimeoutMillis() != SHOWN_ELECTION_TIMEOUT) {
+        if (electionTimeoutMillis() != SHOWN_ELECTION_TIMEOUT || settings.containsKey(FIX_ELECTION_TIMEOUT)) {
             return this;
         }
         BsonDocument own = settings.clone();
@@ -421,6 +429,7 @@ public record ReplicaSetConfig(String name, int version, long term, List<Member>
                         "getLastErrorDefaults",
                         new BsonDocument("w", new BsonInt32(1)).append("wtimeout", new BsonInt32(0)));
         shown.putAll(settings);
+        shown.remove(FIX_ELECTION_TIMEOUT);
         return new BsonDocument("_id", new BsonString(name))
                 .append("version", new BsonInt32(version))
                 .append("term", new BsonInt64(term))

@@ -649,5 +649,11 @@ class MemberReplacementTest {
             inEffect.add(node.admin().run("{replSetGetStatus: 1}").getLong("electionTimeoutMillis"));
         }
         assertThat(inEffect).containsExactly(600L, 20_000L, 10_000L, 10_000L, 600L);
+
+        Document config = node.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
+        config.get("settings", Document.class).put("fixElectionTimeout", true);
+        node.admin().run(new Document("replSetReconfig", config).append("force", true));
+        assertThat(node.admin().run("{replSetGetStatus: 1}")).containsEntry("electionTimeoutMillis", 10_000L);
+        assertThat(node.admin().run("{replSetGetConfig: 1}").toJson()).doesNotContain("fixElectionTimeout");
     }
 }
