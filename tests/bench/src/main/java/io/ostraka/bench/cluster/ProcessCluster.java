@@ -30,7 +30,7 @@ public final class ProcessCluster implements AutoCloseable {
             Files.createDirectories(Path.of("target", "bench").toAbsolutePath()), "cluster");
     private final List<Server> servers = new ArrayList<>();
     private final List<MongoClient> clients = new ArrayList<>();
-    private List<String> memberOptions = List.of("--oplogSize", "990");
+
     private List<String> securityOptions = List.of();
     private String password = "";
     private int consolePort;
@@ -38,11 +38,6 @@ public final class ProcessCluster implements AutoCloseable {
 
     public ProcessCluster(Installation installation) throws IOException {
         this.installation = installation;
-    }
-
-    /** Makes later members size their oplog themselves. Otherwise it has MongoDB's least default size. */
-    public void useDefaultOplog() {
-        memberOptions = List.of();
     }
 
     /** Makes a later router serve the console, unless it is MongoDB's. */
@@ -118,7 +113,7 @@ public final class ProcessCluster implements AutoCloseable {
         for (int i = 0; i < size; i++) {
             members.add(spawn(
                     name + "-" + i,
-                    Stream.of(List.of("--replSet", name), memberOptions, options)
+                    Stream.of(List.of("--replSet", name, "--oplogSize", "990"), options)
                             .flatMap(List::stream)
                             .toList()));
         }

@@ -246,6 +246,10 @@ public final class Server implements AutoCloseable {
         }
     }
 
+    public boolean isRunning() {
+        return process.isAlive();
+    }
+
     void kill() {
         process.destroyForcibly().onExit().join();
     }

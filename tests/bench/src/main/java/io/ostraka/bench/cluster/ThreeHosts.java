@@ -13,6 +13,7 @@ import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -31,24 +32,29 @@ public final class ThreeHosts implements AutoCloseable {
     private static final int FIRST_PORT = Integer.getInteger("ostraka.firstPort", 28_700);
     private static final List<String> REPLICA_SETS = List.of("config", "shard0", "shard1", "shard2");
 
-    /** A host's cache. MongoDB's four members get a quarter each, which is their minimum. */
-    private static final double CACHE_GIGABYTES = 1;
-
     private static final Duration RECOVERY_TIMEOUT = Duration.ofMinutes(3);
 
     private final Installation installation;
     private final ProcessCluster processes;
+    private final double cacheGigabytes;
     private final String password = UUID.randomUUID().toString();
     private final Map<String, MongoClient> members = new HashMap<>();
     private final MongoClient client;
 
-    /** Starts the cluster with the balancer stopped. */
+    /** Starts the cluster with the balancer stopped. A host has 1 GB of cache, which gives MongoDB's four members their minimum. */
     public ThreeHosts(Installation installation) throws IOException {
+        this(installation, 1, List.of());
+    }
+
+    /** Starts the cluster with another cache size for each host, and with TLS if its options are given. */
+    public ThreeHosts(Installation installation, double cacheGigabytes, List<String> tls) throws IOException {
+        this.cacheGigabytes = cacheGigabytes;
         this.installation = installation;
         processes = new ProcessCluster(installation);
         try {
-            List<String> security = List.of(
-                    "--keyFile", secret("key", UUID.randomUUID().toString().replace("-", "")));
+            List<String> security = new ArrayList<>(tls);
+            security.addAll(List.of(
+                    "--keyFile", secret("key", UUID.randomUUID().toString().replace("-", ""))));
             processes.secure(security, password);
             if (installation.isMongodb()) {
                 startProcesses();
@@ -73,10 +79,7 @@ public final class ThreeHosts implements AutoCloseable {
 
     private void startHosts(List<String> security) throws IOException {
         for (int host = 0; host < HOSTS; host++) {
-            processes.spawn(
-                    "host" + host,
-                    port(host, 0),
-                    List.of("--join", addresses(0), "--wiredTigerCacheSizeGB", Double.toString(CACHE_GIGABYTES)));
+            addHost();
         }
         List<String> options =
                 new ArrayList<>(List.of(address(0, 0), "--rootPasswordFile", secret("secret", password)));
@@ -90,6 +93,15 @@ public final class ThreeHosts implements AutoCloseable {
         }
     }
 
+    /** Starts a further host of Ostraka. */
+    public void addHost() throws IOException {
+        int host = processes.servers().size();
+        processes.spawn(
+                "host" + host,
+                port(host, 0),
+                List.of("--join", addresses(0), "--wiredTigerCacheSizeGB", Double.toString(cacheGigabytes)));
+    }
+
     private void startProcesses() throws IOException {
         for (int set = 0; set < REPLICA_SETS.size(); set++) {
             String name = REPLICA_SETS.get(set);
@@ -101,7 +113,7 @@ public final class ThreeHosts implements AutoCloseable {
                         "--replSet",
                         name,
                         "--wiredTigerCacheSizeGB",
-                        Double.toString(CACHE_GIGABYTES / REPLICA_SETS.size()));
+                        Double.toString(cacheGigabytes / REPLICA_SETS.size()));
                 servers.add(processes.spawn(name + "-" + host, port(host, 1 + set), options));
             }
             processes.initiate(servers, 2);
@@ -138,27 +150,49 @@ public final class ThreeHosts implements AutoCloseable {
 
     /** Returns another such client, with further options such as {@code maxPoolSize=0}. */
     public MongoClient connect(String query) {
-        return connect(addresses(0), query.isEmpty() ? "journal=true" : "journal=true&" + query);
+        return processes.connect(uri(query));
     }
 
-    private MongoClient connect(String hosts, String query) {
-        return processes.connect(processes.servers().getFirst().uri("root:" + password, hosts, query));
+    /** Returns the connection string of such a client. */
+    public String uri(String query) {
+        return uri(addresses(0), query.isEmpty() ? "journal=true" : "journal=true&" + query);
+    }
+
+    private String uri(String hosts, String query) {
+        return processes.servers().getFirst().uri("root:" + password, hosts, query);
+    }
+
+    public ProcessCluster processes() {
+        return processes;
     }
 
     /** Returns a direct client of a shard's primary. */
     public MongoClient primary(String shard) {
-        return member(
-                primaryAddress(shards().filter(entry -> entry.getString("_id").equals(shard))
-                        .findFirst()
-                        .orElseThrow()));
+        return findPrimary(shard).orElseThrow();
     }
 
-    private MongoClient member(String address) {
+    /** Returns empty during an election. */
+    public Optional<MongoClient> findPrimary(String shard) {
+        List<Integer> running = processes.servers().stream()
+                .filter(Server::isRunning)
+                .map(server -> hostOf(server.host))
+                .toList();
+        return shards().filter(entry -> entry.getString("_id").equals(shard))
+                .flatMap(entry -> Stream.of(
+                        entry.getString("host").replaceFirst(".*/", "").split(",", -1)))
+                .filter(address -> running.contains(hostOf(address)))
+                .map(this::member)
+                .filter(member -> ProcessCluster.admin(member, "{hello: 1}").getBoolean("isWritablePrimary"))
+                .findFirst();
+    }
+
+    /** Returns a direct client of a member or a router. */
+    public MongoClient member(String address) {
         return members.computeIfAbsent(
-                address, _ -> connect(address, "directConnection=true&appName=directShardOperations"));
+                address, _ -> processes.connect(uri(address, "directConnection=true&appName=directShardOperations")));
     }
 
-    private Stream<Document> shards() {
+    public Stream<Document> shards() {
         return ProcessCluster.admin(client, "{listShards: 1}").getList("shards", Document.class).stream();
     }
 

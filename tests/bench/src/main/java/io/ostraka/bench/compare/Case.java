@@ -103,7 +103,7 @@ record Case(String name, Set<Flag> flags, int repeats, List<Step> steps) {
     /** Returns the programs that the case runs. */
     List<String> programs() {
         return steps.stream()
-                .filter(step -> step.text.startsWith("run "))
+                .filter(step -> step.text.startsWith("run ") || step.text.startsWith("follow "))
                 .map(step -> step.text.split(" ", 3)[1])
                 .toList();
     }

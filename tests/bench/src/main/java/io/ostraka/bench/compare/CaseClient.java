@@ -5,14 +5,18 @@ import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
 import java.io.IOException;
 import java.net.http.HttpClient;
 import java.net.http.HttpRequest;
 import java.net.http.HttpResponse;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.regex.Pattern;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -31,6 +35,7 @@ final class CaseClient implements AutoCloseable {
     private final Programs programs;
     private final ClientSession session;
     private final HttpClient http = HttpClient.newHttpClient();
+    private Optional<EmbeddedCluster> target = Optional.empty();
 
     /** A step whose input is ready, so that its time is the server's and the driver's. It returns the replies. */
     interface Action {
@@ -56,6 +61,7 @@ final class CaseClient implements AutoCloseable {
     String value(String placeholder) {
         return switch (placeholder) {
             case "uri" -> on.processes().uri();
+            case "target" -> target.orElseThrow().connectionString();
             case "directory" -> on.processes().directory().resolve("scratch").toString();
             case "txn" -> "NumberLong(" + session.getServerSession().advanceTransactionNumber() + ")";
             case "sameTxn" -> "NumberLong(" + session.getServerSession().getTransactionNumber() + ")";
@@ -68,7 +74,22 @@ final class CaseClient implements AutoCloseable {
     Action prepare(String step) {
         String rest = step.substring(step.indexOf(' ') + 1);
         return switch (step.substring(0, step.indexOf(' '))) {
-            case "run" -> () -> run(rest);
+            case "run" -> () -> run(rest, Optional.empty());
+            case "follow" -> {
+                int end = rest.lastIndexOf(" until ");
+                yield () -> run(rest.substring(0, end), Optional.of(rest.substring(end + " until ".length())));
+            }
+            case "start" ->
+                () -> {
+                    target = Optional.of(EmbeddedCluster.start(ClusterSettings.DEFAULT.withInMemory(false)));
+                    return List.of();
+                };
+            case "stop" ->
+                () -> {
+                    target.ifPresent(EmbeddedCluster::close);
+                    target = Optional.empty();
+                    return List.of();
+                };
             case "get" -> () -> get(rest);
             case "sharded" -> on.sharded() ? prepare(rest) : List::of;
             case "connect" -> {
@@ -106,19 +127,29 @@ final class CaseClient implements AutoCloseable {
         throw new IllegalStateException("Nothing was found in time by " + command.body);
     }
 
-    private List<RawBsonDocument> run(String line) throws IOException, InterruptedException {
+    /** Runs a program to its end, or until it prints the given text. */
+    private List<RawBsonDocument> run(String line, Optional<String> until) throws IOException, InterruptedException {
         List<String> words = ARGUMENT.matcher(line)
                 .results()
                 .map(word -> word.group(word.group(1) == null ? 0 : 1))
                 .toList();
         Path log = on.processes().directory().resolve("programs.log");
+        Files.deleteIfExists(log);
         Process process = new ProcessBuilder(
                         programs.command(words, on.processes().installation()))
                 .redirectErrorStream(true)
                 .redirectOutput(ProcessBuilder.Redirect.appendTo(log.toFile()))
                 .start();
         try {
-            if (!process.waitFor(TIMEOUT) || process.exitValue() != 0) {
+            long start = System.nanoTime();
+            while (until.isPresent()
+                    && System.nanoTime() - start < TIMEOUT.toNanos()
+                    && !process.waitFor(Duration.ofMillis(20))) {
+                if (Files.readString(log).contains(until.get())) {
+                    return List.of();
+                }
+            }
+            if (until.isPresent() || !process.waitFor(TIMEOUT) || process.exitValue() != 0) {
                 throw new IllegalStateException(words.getFirst() + " failed; see " + log);
             }
         } finally {
@@ -141,6 +172,7 @@ final class CaseClient implements AutoCloseable {
 
     @Override
     public void close() {
+        target.ifPresent(EmbeddedCluster::close);
         session.close();
         http.close();
     }

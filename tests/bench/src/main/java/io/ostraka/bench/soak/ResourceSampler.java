@@ -3,6 +3,7 @@ package io.ostraka.bench.soak;
 import com.mongodb.client.MongoClient;
 import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.bench.cluster.Server;
+import io.ostraka.bench.cluster.ThreeHosts;
 import io.ostraka.core.file.Directories;
 import java.io.IOException;
 import java.time.Duration;
@@ -16,11 +17,11 @@ import org.jspecify.annotations.NullMarked;
 /** Adds the clients' latencies and each process's resource use to a report. Not thread-safe. */
 @NullMarked
 final class ResourceSampler {
-    private final ProcessCluster cluster;
+    private final ThreeHosts cluster;
     private final SoakReport report;
     private final Map<String, Long> previousCpuMillis = new HashMap<>();
 
-    ResourceSampler(ProcessCluster cluster, SoakReport report) {
+    ResourceSampler(ThreeHosts cluster, SoakReport report) {
         this.cluster = cluster;
         this.report = report;
     }
@@ -33,7 +34,9 @@ final class ResourceSampler {
         report.add(second, "latency ms", "median", latencies.get(latencies.size() / 2) / 1_000_000);
         report.add(second, "latency ms", "p99", latencies.get(latencies.size() * 99 / 100) / 1_000_000);
         sampleEvents(second);
-        for (Server server : cluster.servers()) {
+        cluster.shards().forEach(shard -> sampleShard(second, shard.getString("_id")));
+        for (Server server :
+                cluster.processes().servers().stream().filter(Server::isRunning).toList()) {
             String name = server.directory.getFileName().toString();
             long cpuMillis = server.cpuMillis();
             Long previous = previousCpuMillis.put(name, cpuMillis);
@@ -45,7 +48,8 @@ final class ResourceSampler {
                         name,
                         (cpuMillis - previous) * 1_000 / latencies.size());
             }
-            Document memory = server.admin("{serverStatus: 1}").get("mem", Document.class);
+            Document memory = ProcessCluster.admin(cluster.member(server.host), "{serverStatus: 1}")
+                    .get("mem", Document.class);
             report.add(
                     second,
                     "heap MB",
@@ -66,21 +70,27 @@ final class ResourceSampler {
                     "threads",
                     name,
                     Directories.list(server.proc("task"), ".*").size());
-            if (!server.equals(cluster.router())) {
-                // The cache includes the write buffers. Resident memory grows until they are full, which takes a config
-                // server longer than a run.
-                report.add(second, "cache MB", name, server.rocksdb("blockCacheBytes") >> 20);
-                report.add(second, "disk MB", name, server.diskBytes() >> 20);
-                // The oplog grows until it reaches its default size, which takes longer than a run.
-                report.add(second, "oplog MB", name, oplogBytes(server) >> 20);
-                report.add(second, "history MB", name, server.rocksdb("historyBytes") >> 20);
-                report.add(second, "history minutes", name, historyMinutes(server));
-            }
+            report.add(second, "disk MB", name, server.diskBytes() >> 20);
         }
     }
 
+    private void sampleShard(long second, String shard) {
+        cluster.findPrimary(shard).ifPresent(primary -> {
+            Document storage =
+                    ProcessCluster.admin(primary, "{serverStatus: 1}").get("rocksdb", Document.class);
+            // The oplog grows until it reaches its default size, which takes longer than a run.
+            report.add(second, "oplog MB", shard, oplogBytes(primary) >> 20);
+            report.add(
+                    second,
+                    "history MB",
+                    shard,
+                    storage.get("historyBytes", Number.class).longValue() >> 20);
+            report.add(second, "history minutes", shard, historyMinutes(primary));
+        });
+    }
+
     private void sampleEvents(long second) {
-        MongoClient router = cluster.router().client();
+        MongoClient router = cluster.client();
         Document distribution = Objects.requireNonNull(router.getDatabase("admin")
                 .aggregate(List.of(
                         Document.parse("{$shardedDataDistribution: {}}"),
@@ -107,8 +117,8 @@ final class ResourceSampler {
     }
 
     /** Returns how far back the member's snapshot history reaches. */
-    static long historyMinutes(Server member) {
-        Document status = member.admin("{serverStatus: 1}");
+    static long historyMinutes(MongoClient member) {
+        Document status = ProcessCluster.admin(member, "{serverStatus: 1}");
         return Duration.between(
                         status.get("snapshotHistory", Document.class)
                                 .getDate("readableFrom")
@@ -117,9 +127,8 @@ final class ResourceSampler {
                 .toMinutes();
     }
 
-    private static long oplogBytes(Server member) {
-        return member.client()
-                .getDatabase("local")
+    private static long oplogBytes(MongoClient member) {
+        return member.getDatabase("local")
                 .runCommand(new Document("collStats", "oplog.rs"))
                 .get("storageSize", Number.class)
                 .longValue();

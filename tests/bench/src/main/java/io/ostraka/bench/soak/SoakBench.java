@@ -8,15 +8,18 @@ import com.mongodb.client.model.CountOptions;
 import io.ostraka.bench.cluster.Installation;
 import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.bench.cluster.Server;
+import io.ostraka.bench.cluster.ThreeHosts;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.time.Clock;
-import io.ostraka.core.time.Ids;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Map;
+import java.util.NavigableMap;
+import java.util.TreeMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
 import java.util.concurrent.TimeUnit;
@@ -26,29 +29,35 @@ import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Runs checked clients on two shards of three members, with default settings, a key file and TLS. It adds a continuous backup,
- * migrations, kills, bursts of overload and an undo. Only the first shard's members are killed, so that leaks show in the other
- * processes. Linux only.
+ * Runs checked clients on three hosts with a key file and TLS, and with more data than their caches hold. It adds a continuous
+ * backup, migrations, kills, bursts of overload, an undo and a fourth host. Only the first host is killed, in the end for good,
+ * so that leaks show in the others. Linux only.
  */
 @NullMarked
 public final class SoakBench {
-    private static final Installation INSTALLATION = Installation.THIS_BUILD.withMemory("2g");
-    private static final int MEMBERS = 3;
+    private static final Installation INSTALLATION = Installation.THIS_BUILD.withMemory("3g");
+    private static final int SHARDS = 3;
+    private static final double CACHE_GIGABYTES = 0.25;
     private static final int BURST_CLIENTS = 200;
     private static final Duration BURST = Duration.ofSeconds(5);
     private static final Duration ROUND = Duration.ofSeconds(30);
     private static final int ROUNDS_PER_CYCLE = 9;
 
-    /** A shorter run makes and undoes its mistake earlier, in proportion. */
+    /** A shorter run takes the following steps earlier, in proportion. */
     private static final Duration FULL_LENGTH = Duration.ofMinutes(90);
 
     private static final int MISTAKE_MINUTE = 10;
+    private static final int NEW_HOST_MINUTE = 20;
+    private static final int LOST_HOST_MINUTE = 40;
     private static final int UNDO_MINUTE = 55;
 
     /** The default window of one hour, and the time that a member may take to notice its end. */
     private static final int MAX_HISTORY_MINUTES = 65;
 
-    private final ProcessCluster cluster;
+    private final ThreeHosts cluster;
+    private final Path directory;
+    private final MongoClient client;
+    private final TenantLoad tenants;
     private final SoakCertificate certificate;
     private final MongoClient crowd;
     private final AccountLoad accounts;
@@ -58,20 +67,19 @@ public final class SoakBench {
     private final List<EventWatcher> watchers;
     private int failedRounds;
 
-    private SoakBench(ProcessCluster cluster) throws IOException {
+    private interface Step {
+        void run() throws IOException;
+    }
+
+    private SoakBench(ThreeHosts cluster, SoakCertificate certificate) {
         this.cluster = cluster;
-        certificate = SoakCertificate.createAndTrust(cluster.directory());
-        Path keyFile = Files.writeString(Files.createTempFile(cluster.directory(), "cluster", ".key"), secret());
-        cluster.useDefaultOplog();
-        cluster.secure(
-                Stream.concat(Stream.of("--keyFile", keyFile.toString()), certificate.serverOptions().stream())
-                        .toList(),
-                secret());
-        MongoClient client = cluster.start(2, MEMBERS);
-        cluster.router().admin("{balancerStart: 1}");
-        // The events start on the shard whose members are killed.
-        cluster.router().admin("{enableSharding: 'soak', primaryShard: 'shard0'}");
-        crowd = cluster.connect(cluster.routerUri("appName=burst&maxPoolSize=0&maxConnecting=50&maxIdleTimeMS=60000"));
+        this.certificate = certificate;
+        directory = cluster.processes().directory();
+        client = cluster.client();
+        ProcessCluster.admin(client, "{balancerStart: 1}");
+        ProcessCluster.admin(client, "{enableSharding: 'soak', primaryShard: 'shard0'}");
+        crowd = cluster.connect("appName=burst&maxPoolSize=0&maxConnecting=50&maxIdleTimeMS=60000");
+        tenants = new TenantLoad(client);
         accounts = new AccountLoad(client);
         events = new EventLoad(client);
         search = new SearchLoad(client);
@@ -83,33 +91,24 @@ public final class SoakBench {
                 new EventWatcher(database.watch(inserts)));
     }
 
-    private static String secret() {
-        return Ids.system().uuid().toString().replace("-", "");
-    }
-
     public static void run(List<String> arguments) throws IOException {
-        Path output = Files.createDirectories(Path.of(arguments.size() < 2 ? "target/soak" : arguments.get(1)));
+        Path output = Files.createDirectories(
+                Path.of(arguments.size() < 2 ? "target/soak" : arguments.get(1)).toAbsolutePath());
         Duration length = arguments.isEmpty() ? FULL_LENGTH : Duration.ofMinutes(Long.parseLong(arguments.getFirst()));
-        ProcessCluster cluster = new ProcessCluster(INSTALLATION);
-        System.out.println("The servers' logs are in " + cluster.directory());
-        new SoakBench(cluster).soak(length, output);
+        SoakCertificate certificate = SoakCertificate.createAndTrust(output);
+        ThreeHosts cluster = new ThreeHosts(INSTALLATION, CACHE_GIGABYTES, certificate.serverOptions());
+        System.out.println("The servers' logs are in " + cluster.processes().directory());
+        new SoakBench(cluster, certificate).soak(length, output);
         // A failed run keeps its data for diagnosis. Its servers end with this JVM.
         cluster.close();
         System.out.println("All checks passed. The charts are in " + output.resolve("soak.html"));
     }
 
     private void soak(Duration length, Path output) throws IOException {
-        String backups = cluster.directory().resolve("backup").toString();
+        String backups = directory.resolve("backup").toString();
         Process backup = startTool(
                 "backup",
-                List.of(
-                        "--to",
-                        backups,
-                        "--follow",
-                        "--uri",
-                        cluster.routerUri(""),
-                        "--tlsCAFile",
-                        certificate.authority()));
+                List.of("--to", backups, "--follow", "--uri", cluster.uri(""), "--tlsCAFile", certificate.authority()));
         SoakReport report = new SoakReport();
         String end;
         try (Workers workers = new Workers()) {
@@ -117,11 +116,12 @@ public final class SoakBench {
             workers.start("reinserts", accounts::reinsert);
             workers.start("visits", accounts::visit);
             workers.start("reads", accounts::read);
+            workers.start("tenants", tenants::operate);
             workers.start("events", events::insert);
             workers.start("search", search::operate);
             watchers.forEach(watcher -> workers.start("stream " + watchers.indexOf(watcher), _ -> watcher.poll()));
             runRounds(length, workers, report, output);
-            end = Mistake.clusterTime(cluster.router().client());
+            end = Mistake.clusterTime(client);
             // The backup archives that time within a few polls.
             Clock.SYSTEM.pause(TimeUnit.SECONDS.toNanos(10));
             Check.that(backup.isAlive(), "the continuous backup keeps running");
@@ -137,9 +137,14 @@ public final class SoakBench {
             watchers.forEach(EventWatcher::poll);
         }
         restore(backups, end);
-        for (Server member : cluster.members()) {
-            Check.that(ResourceSampler.historyMinutes(member) <= MAX_HISTORY_MINUTES, "the history turns over");
-        }
+        tenants.checkAll();
+        cluster.shards()
+                .forEach(shard -> Check.that(
+                        ResourceSampler.historyMinutes(cluster.primary(shard.getString("_id"))) <= MAX_HISTORY_MINUTES,
+                        "the history turns over"));
+        Check.that(
+                ProcessCluster.admin(client, "{listHosts: 1}").getBoolean("survivesHostLoss"),
+                "the members of the lost host are rebuilt");
         Check.that(mistake.isIntact(), "the undo has restored every order");
         Check.that(failedRounds == 0, "every round succeeds");
     }
@@ -148,16 +153,21 @@ public final class SoakBench {
         ResourceSampler sampler = new ResourceSampler(cluster, report);
         double scale = Math.min(1, (double) length.toSeconds() / FULL_LENGTH.toSeconds());
         List<String> undoOptions = new ArrayList<>();
-        boolean undone = false;
+        NavigableMap<Double, Step> steps = new TreeMap<>(Map.of(
+                scale * MISTAKE_MINUTE,
+                () -> undoOptions.addAll(mistake.make()),
+                scale * NEW_HOST_MINUTE,
+                cluster::addHost,
+                scale * LOST_HOST_MINUTE,
+                cluster::killHost,
+                scale * UNDO_MINUTE,
+                () -> undo(undoOptions)));
         long start = System.nanoTime();
         for (int round = 0; System.nanoTime() - start < length.toNanos(); round++) {
-            double minute = (System.nanoTime() - start) / 60e9 / scale;
+            double minute = (System.nanoTime() - start) / 60e9;
             try {
-                if (undoOptions.isEmpty() && minute >= MISTAKE_MINUTE) {
-                    undoOptions.addAll(mistake.make());
-                } else if (!undone && minute >= UNDO_MINUTE) {
-                    undone = true;
-                    undo(undoOptions);
+                if (!steps.isEmpty() && steps.firstKey() <= minute) {
+                    steps.pollFirstEntry().getValue().run();
                 }
                 disturb(round);
                 int inserted = events.acknowledged();
@@ -186,8 +196,14 @@ public final class SoakBench {
         int cycle = round / ROUNDS_PER_CYCLE;
         switch (round % ROUNDS_PER_CYCLE) {
             case 1 ->
-                cluster.router().admin("{moveChunk: 'soak.accounts', find: {_id: 0}, to: 'shard" + cycle % 2 + "'}");
-            case 4 -> cluster.members().get(cycle % MEMBERS).killAndRestart();
+                ProcessCluster.admin(
+                        client, "{moveChunk: 'soak.accounts', find: {_id: 0}, to: 'shard" + cycle % SHARDS + "'}");
+            case 4 -> {
+                Server first = cluster.processes().servers().getFirst();
+                if (first.isRunning()) {
+                    first.killAndRestart();
+                }
+            }
             case 7 -> overload();
             default -> {}
         }
@@ -228,7 +244,7 @@ public final class SoakBench {
 
     private void undo(List<String> selection) throws IOException {
         // The undo command takes its TLS files in the connection string.
-        String uri = cluster.routerUri("tlsCAFile=" + certificate.authority());
+        String uri = cluster.uri("tlsCAFile=" + certificate.authority());
         runTool(
                 "undo",
                 Stream.concat(
@@ -237,7 +253,7 @@ public final class SoakBench {
                                         "--uri",
                                         uri,
                                         "--dir",
-                                        cluster.directory().resolve("undo").toString(),
+                                        directory.resolve("undo").toString(),
                                         "--apply"))
                         .toList());
         Check.that(mistake.isIntact(), "the undo restores every order");
@@ -251,14 +267,22 @@ public final class SoakBench {
         List<String> results = verify.inputReader().lines().toList();
         results.forEach(System.out::println);
         Check.that(verify.onExit().join().exitValue() == 0, "the backup is intact");
-        // After a gap, the tool would have started a second backup.
-        Check.that(results.stream().filter(line -> line.endsWith("is intact")).count() == 1, "the backup has no gap");
-        String target = cluster.directory().resolve("restored").toString();
-        List<String> options = new ArrayList<>(List.of("--from", backups, "--to", target, "--time", time));
-        for (String name : List.of("cfg", "shard0", "shard1")) {
-            options.addAll(List.of("--host", name + "=" + name + ".invalid:27018"));
-        }
-        runTool("restore", options);
+        // The tool starts another backup after a gap, and for the new host's shard.
+        Check.that(
+                results.stream().filter(line -> line.endsWith("is intact")).count() == 2,
+                "the backup has no other gap");
+        String target = directory.resolve("restored").toString();
+        runTool(
+                "restore",
+                List.of(
+                        "--from",
+                        backups,
+                        "--to",
+                        target,
+                        "--time",
+                        time,
+                        "--start-on",
+                        "a.invalid,b.invalid,c.invalid"));
     }
 
     private static Process startTool(String name, List<String> options) throws IOException {
