@@ -115,11 +115,12 @@ public final class WriteUnit implements AutoCloseable {
         return units.indexer().keys(collection, document);
     }
 
-    /** Inserts one of the server's own records, which have no oplog entries. */
+    /** Returns a record's keys before and after an update, in the indexes that the update affects. */
     public UpdatedKeys keys(CollectionEntry collection, RecordId id, RawDocument before, RawDocument after) {
         return units.indexer().keys(collection, id, before, after);
     }
 
+    /** Inserts one of the server's own records, which have no oplog entries. */
     public RecordId insertInternal(CollectionEntry collection, RawDocument document) {
         RecordId id = primary.nextRecord(collection);
         changes().insertInternal(collection, id, document, keys(collection, document));

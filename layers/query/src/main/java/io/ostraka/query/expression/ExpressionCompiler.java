@@ -194,9 +194,11 @@ final class ExpressionCompiler {
 
     private Step object(List<Expression.Entry> fields) {
         Step[] values = compileAll(fields.stream().map(Expression.Entry::value).toList());
+        // Room for fields that turn out to be missing would not be charged.
+        int capacity = Math.min(2 * values.length, 16);
         return run -> {
             long mark = run.mark();
-            BsonDocument document = new BsonDocument(2 * values.length);
+            BsonDocument document = new BsonDocument(capacity);
             for (int i = 0; i < values.length; i++) {
                 BsonValue value = values[i].value(run);
                 if (!Values.isMissing(value)) {

@@ -12,6 +12,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.query.regex.Pattern;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.value.Values;
+import java.lang.ref.WeakReference;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
 import java.util.Optional;
@@ -21,7 +22,6 @@ import org.bson.BsonInt32;
 import org.bson.BsonNull;
 import org.bson.BsonString;
 import org.bson.BsonValue;
-import org.jspecify.annotations.Nullable;
 
 /** Functions of regular expressions. */
 final class RegexFunctions {
@@ -34,8 +34,8 @@ final class RegexFunctions {
 
     private record Compiled(BsonValue regex, BsonValue options, Pattern pattern) {}
 
-    /** The pattern that one call of a function has used last. It is usually a constant. */
-    private @Nullable Compiled last;
+    /** The pattern that one call has used last. It is held weakly, because a computed one can be large and is not charged. */
+    private WeakReference<Compiled> last = new WeakReference<>(null);
 
     private RegexFunctions() {}
 
@@ -58,10 +58,10 @@ final class RegexFunctions {
         if (Values.isNullish(arguments[0]) || Values.isNullish(arguments[1])) {
             return new BsonArray();
         }
-        Compiled compiled = last;
+        Compiled compiled = last.get();
         if (compiled == null || !compiled.regex.equals(arguments[1]) || !compiled.options.equals(arguments[2])) {
             compiled = new Compiled(arguments[1], arguments[2], pattern(name, arguments));
-            last = compiled;
+            last = new WeakReference<>(compiled);
         }
         Pattern pattern = compiled.pattern;
         if (!arguments[0].isString()) {

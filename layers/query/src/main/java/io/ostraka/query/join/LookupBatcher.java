@@ -57,7 +57,7 @@ final class LookupBatcher extends RowStream {
     private final RunContext context;
     private final Deque<Waiting> ahead = new ArrayDeque<>();
     private final OperatorMemory memory;
-    private @Nullable Waiting current;
+    private @Nullable List<RawDocument> currentMatches;
     private int documents = FEW_DOCUMENTS;
     private long waitingBytes;
     private boolean stopped;
@@ -116,20 +116,26 @@ final class LookupBatcher extends RowStream {
             documents = stopped ? 1 : documents;
             boolean roomy = documents > FEW_DOCUMENTS && memory.tryHold(BYTES_ENOUGH);
             readAhead(roomy ? BYTES_ENOUGH : OperatorMemory.STEP_BYTES);
-            if (!memory.tryHold(waitingBytes)) {
-                documents = 1;
-            } else if (ahead.size() > 1) {
+            if (ahead.size() <= 1) {
+                memory.close(); // A single row does not wait.
+            } else if (memory.tryHold(waitingBytes)) {
                 fetchMatches();
+            } else if (waitingBytes > 2 * BYTES_ENOUGH) {
+                memory.hold(waitingBytes); // A large row waits behind the others.
+            } else {
+                documents = 1;
             }
             documents = Math.min(DOCUMENTS_MAX, documents * 2);
         }
-        current = ahead.poll();
-        return current == null ? null : current.row;
+        // The row must not stay here, because later stages add to it.
+        Waiting next = ahead.poll();
+        currentMatches = next == null ? null : next.found;
+        return next == null ? null : next.row;
     }
 
     /** Returns the matches of the last document, if they were fetched. */
     Optional<List<RawDocument>> found() {
-        return Optional.ofNullable(requireNonNull(current).found);
+        return Optional.ofNullable(currentMatches);
     }
 
     private void readAhead(long enoughBytes) {
@@ -140,7 +146,7 @@ final class LookupBatcher extends RowStream {
                 return;
             }
             ahead.add(new Waiting(row));
-            waitingBytes += row.size() + row.metadata().size();
+            waitingBytes += row.heapBytes();
         }
     }
 
@@ -178,7 +184,6 @@ final class LookupBatcher extends RowStream {
                 .map(condition -> RawDocument.of(new BsonDocument("$match", condition)))
                 .toList();
         long bytes = 0;
-
         int count = 0;
         try (DocumentStream stream = context.foreign().read(Optional.of(from), pipeline, let)) {
             for (RawDocument next = stream.next(); next != null; next = stream.next()) {

@@ -106,6 +106,8 @@ public final class LookupStream extends RowStream {
         }
         context.interruption().check();
         as.set(row, joined(row));
+        // Each join of a chain enlarges the row, which the next stage may encode.
+        memory.holdIfLarge(OperatorMemory.ENCODING_COPIES * row.size());
         memory.hold(sameForAll == null ? 0 : sameForAll.array().length);
         return row;
     }

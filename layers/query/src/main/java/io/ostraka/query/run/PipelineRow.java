@@ -2,6 +2,7 @@ package io.ostraka.query.run;
 
 import static java.util.Objects.requireNonNull;
 
+import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -20,6 +21,12 @@ import org.jspecify.annotations.Nullable;
  */
 @NullMarked
 public final class PipelineRow {
+    /** The cursor, the change and the references that a row can hold for each slot. */
+    private static final int SLOT_HEAP_BYTES = 128;
+
+    /** The ratio of heap size to estimated size for an array of empty documents, which is the worst case. */
+    private static final int DECODED_GROWTH = 10;
+
     /** The new value of a field, in one form or both. */
     private static final class Change {
         private static final Change REMOVED = new Change(null, null, 0, 0, false);
@@ -97,6 +104,18 @@ public final class PipelineRow {
     /** Estimates the bytes that the row keeps alive, which include those of replaced and removed fields. */
     public long size() {
         return stored.size() + addedBytes;
+    }
+
+    /** Estimates the heap that the row occupies, which includes its slots and its computed values. */
+    public long heapBytes() {
+        long bytes = size() + metadata().size() + (long) SLOT_HEAP_BYTES * found.length;
+        for (int slot = 0; slot < found.length; slot++) {
+            Change change = changeOf(slot);
+            if (change != null && change.decoded != null && !(change.decoded instanceof EncodedValue)) {
+                bytes += DECODED_GROWTH * change.bytes;
+            }
+        }
+        return bytes;
     }
 
     /** Returns a field in encoded form, or null if it is absent. The caller must not move the cursor. */

@@ -18,6 +18,7 @@ import io.ostraka.query.sort.BoundedSort;
 import java.util.Collections;
 import java.util.List;
 import java.util.Random;
+import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import net.jqwik.api.Arbitraries;
 import net.jqwik.api.Arbitrary;
@@ -132,6 +133,41 @@ class OperatorLimitsTest {
             assertThat(budget.reserved(MemoryUse.OPERATORS)).isGreaterThan(3 * MB);
         }
         assertThat(budget.reserved(MemoryUse.OPERATORS)).isZero();
+    }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"localField: 'k', foreignField: 'k'", "let: {k: '$k'}, pipeline: []", "pipeline: []"})
+    void aChainOfJoinsIsChargedForItsWholeRow(String join) {
+        List<RawDocument> input = documents(1, MB);
+        List<String> stages = IntStream.range(0, 12)
+                .mapToObj(i -> "{$lookup: {from: 'c', as: 'j" + i + "', " + join + "}}")
+                .toList();
+
+        assertFails(146, String.join(",", stages), input, new MemoryPool(24 * MB));
+        assertThat(open(String.join(",", stages), input, TestRun.within(new MemoryPool(128 * MB)))
+                        .toList())
+                .hasSize(1);
+    }
+
+    @Test
+    void rowsThatWaitForAJoinAreLimitedByTheirHeapSize() {
+        int emptyDocuments = 200;
+        long heapBytesPerRow = emptyDocuments * 80L;
+        List<RawDocument> input = documents(2100, 0);
+        AtomicInteger read = new AtomicInteger();
+        DocumentStream source = DocumentStream.of(
+                () -> input.stream().peek(_ -> read.incrementAndGet()).iterator());
+        Pipeline pipeline = Pipeline.parse(TestRun.docs("[{$set: {x: {$map: {input: {$range: ['$_id', {$add: ['$_id', "
+                + emptyDocuments + "]}]}, in: {a: '$missing'}}}}},"
+                + "{$lookup: {from: 'c', localField: 'k', foreignField: 'k', as: 'j'}}]"));
+
+        try (DocumentStream joined =
+                pipeline.open(source, TestRun.CONTEXT.with((_, _, _) -> DocumentStream.of(List.of())))) {
+            for (int returned = 1; joined.next() != null; returned++) {
+                assertThat((read.get() - returned) * heapBytesPerRow).isLessThan(4 * MB);
+            }
+        }
+        assertThat(read).hasValue(input.size());
     }
 
     @Property(tries = 15, seed = "2")
