@@ -111,13 +111,42 @@ class SyncZonesTest {
     }
 
     @Test
+    void theStoredResumeTokenIsEncryptedAndResumes() {
+        try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(1));
+                Side target = new Side(1, ClusterSettings.DEFAULT.withShards(1))) {
+            List.of(source, target).forEach(side -> side.admin("{addShardToZone: 'shard0', zone: 'EU'}"));
+            source.admin("{shardCollection: 'shop.users', key: {k: 1}}");
+            source.admin("{updateZoneKeyRange: 'shop.users', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            try (SyncProcess sync = source.start("", target)) {
+                sync.awaitFollowing();
+            }
+            Document job = target.client
+                    .getDatabase("admin")
+                    .getCollection("ostraka_sync")
+                    .find(new Document("_id", "job"))
+                    .first();
+            for (String field : List.of("token", "complete")) {
+                assertThat(job.getEmbedded(List.of(field, "_data"), String.class))
+                        .as("only the time")
+                        .hasSize(18);
+            }
+
+            source.run("{insert: 'users', documents: [{_id: 1, k: 1}]}");
+            source.start("cutover", target).exitsWith(0);
+            assertThat(target.collection("users").countDocuments()).isOne();
+        }
+    }
+
+    @Test
     void theStoredProgressHasNoIdOfAZonedCollection() {
         try (Side source = new Side(0, ClusterSettings.DEFAULT.withShards(1));
                 Side target = new Side(1, ClusterSettings.DEFAULT.withShards(1));
                 Endpoint from = new Endpoint("source", _ -> MongoClients.create(source.uri));
                 Endpoint to = new Endpoint("target", _ -> MongoClients.create(target.uri))) {
             target.admin("{addShardToZone: 'shard0', zone: 'EU'}");
-            target.admin("{updateZoneKeyRange: 'shop.users', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            target.admin("{updateZoneKeyRange: 'shop.leader', min: {k: 0}, max: {k: 9}, zone: 'EU'}");
+            target.admin("{shardCollection: 'shop.leader', key: {k: 1}}");
+            target.admin("{shardCollection: 'shop.users', key: {k: 1}, colocateWith: 'shop.leader'}");
             source.collection("users")
                     .insertMany(IntStream.range(0, 400)
                             .mapToObj(i -> Bsons.encode(Bsons.doc("_id", MARKER + i, "padding", "x".repeat(100_000))))

@@ -11,10 +11,13 @@ import org.jspecify.annotations.NullMarked;
 /** A point of the source's change stream. All events before {@code time} precede it. The first has no token. */
 @NullMarked
 public record Position(BsonTimestamp time, Optional<BsonDocument> token) {
+    static final int TIME_END = 18;
+
     /** Both products start a resume token with a type byte and the cluster time, in hexadecimal. */
     public static Position of(BsonDocument token) {
         return new Position(
-                new BsonTimestamp(HexFormat.fromHexDigitsToLong(text(token, "_data"), 2, 18)), Optional.of(token));
+                new BsonTimestamp(HexFormat.fromHexDigitsToLong(text(token, "_data"), 2, TIME_END)),
+                Optional.of(token));
     }
 
     public boolean isAfter(BsonTimestamp other) {

@@ -5,6 +5,7 @@ import com.mongodb.client.MongoChangeStreamCursor;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.Endpoint;
+import io.ostraka.sync.state.IdCipher;
 import io.ostraka.sync.state.Position;
 import java.time.Duration;
 import java.util.concurrent.TimeUnit;
@@ -43,7 +44,9 @@ public final class ChangeFeed implements AutoCloseable {
                 .showExpandedEvents(true)
                 .batchSize(BATCH_SIZE)
                 .maxAwaitTime(MAX_WAIT.toMillis(), TimeUnit.MILLISECONDS);
-        start.token().ifPresentOrElse(stream::resumeAfter, () -> stream.startAtOperationTime(start.time()));
+        start.token()
+                .map(new IdCipher(source)::decryptToken)
+                .ifPresentOrElse(stream::resumeAfter, () -> stream.startAtOperationTime(start.time()));
         cursor = (MongoChangeStreamCursor<RawBsonDocument>)
                 stream.withDocumentClass(RawBsonDocument.class).cursor();
     }

@@ -4,6 +4,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.sync.catalog.Definition;
 import io.ostraka.sync.catalog.Scope;
 import io.ostraka.sync.client.DocumentId;
+import io.ostraka.sync.state.IdCipher;
 import io.ostraka.sync.state.Job;
 import io.ostraka.sync.state.Lease;
 import io.ostraka.sync.state.Position;
@@ -16,6 +17,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -35,6 +37,7 @@ public final class Follower implements AutoCloseable {
     private final Lease lease;
     private final Runnable guard;
     private final IndexBuilds builds;
+    private final IdCipher cipher;
     private @Nullable Session session;
     private Optional<Position> complete;
     private boolean settled;
@@ -48,6 +51,7 @@ public final class Follower implements AutoCloseable {
         this.sides = sides;
         this.lease = lease;
         this.guard = guard;
+        cipher = new IdCipher(sides.source());
         scope = job.scope();
         position = job.position();
         complete = job.completePosition();
@@ -126,7 +130,8 @@ public final class Follower implements AutoCloseable {
         }
         Optional<Position> covered = finished ? Optional.of(reached) : complete;
         if (!reached.equals(position) || !covered.equals(complete)) {
-            lease.checkpoint(reached, covered);
+            UnaryOperator<Position> encoding = cipher.forPositions(sides.target());
+            lease.checkpoint(encoding.apply(reached), covered.map(encoding));
             position = reached;
             complete = covered;
             sides.workers().progressed();
