@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.zones;
 import io.ostraka.command.admin.ClusterRules;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -75,13 +76,16 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                         .handle((tenant, operation) -> services.withShardsLocked(operation, () -> release(tenant))));
     }
 
-    private BsonDocument move(Move move, Operation operation) {
-        String field = services.store()
+    static TenantFields tenantFields(ConfigServices services) {
+        return services.store()
                 .get(ClusterCatalog.SETTINGS, new BsonString(ClusterRules.ID))
                 .map(ClusterRules::of)
                 .orElse(ClusterRules.NONE)
-                .tenants()
-                .require(move.tenant.database());
+                .tenants();
+    }
+
+    private BsonDocument move(Move move, Operation operation) {
+        String field = tenantFields(services).require(move.tenant.database());
         List<TenantRanges.Found> found = new TenantRanges(services, move.tenant, field, operation).find(move.skipped);
         return services.withShardsLocked(
                 operation, () -> services.catalog().betweenDatabaseCreations(() -> assign(move, found)));

@@ -3,6 +3,7 @@ package io.ostraka.sharding.config.zones;
 import io.ostraka.core.bson.ValueOrder;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.GlobalIndex;
@@ -127,7 +128,12 @@ final class TenantRanges {
                 .orElseThrow(
                         () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", tenant.database()))
                 .primary();
-        return read(primary, new Document("listCollections", 1).append("nameOnly", true)).stream()
+        return collectionNames(read(primary, new Document("listCollections", 1).append("nameOnly", true)));
+    }
+
+    /** Returns the names of the users' collections in a reply of {@code listCollections}. */
+    static List<String> collectionNames(List<BsonDocument> listed) {
+        return listed.stream()
                 .filter(each -> !each.getString("type").getValue().equals("view"))
                 .map(each -> each.getString("name").getValue())
                 .filter(name -> !name.startsWith("system."))
@@ -201,15 +207,14 @@ final class TenantRanges {
     }
 
     private List<BsonDocument> read(ShardId shard, Document command) {
+        return read(services, shard, command.append("$db", tenant.database()), operation.deadline());
+    }
+
+    /** Runs a command that returns a cursor, and returns its first batch. */
+    static List<BsonDocument> read(ConfigServices services, ShardId shard, Document command, Deadline deadline) {
         BsonDocument request = command.append("cursor", new Document("batchSize", Integer.MAX_VALUE))
-                .append("$db", tenant.database())
                 .toBsonDocument();
-        return services
-                .shards()
-                .call(shard, request, operation.deadline())
-                .getDocument("cursor")
-                .getArray("firstBatch")
-                .stream()
+        return services.shards().call(shard, request, deadline).getDocument("cursor").getArray("firstBatch").stream()
                 .map(BsonValue::asDocument)
                 .toList();
     }

@@ -40,11 +40,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lists the data that is outside its zone, by collection, zone and shard. Its {@code kind} is {@code chunks}, {@code orphans},
- * {@code history}, {@code samples} or {@code globalIndex}. Other data on a dedicated shard has no zone.
+ * {@code history}, {@code samples}, {@code globalIndex} or {@code tenant}. Other data on a dedicated shard has no zone.
  */
 @NullMarked
 public record ZoneViolations(ConfigServices services) {
-    private static final long SHARD_TIMEOUT_MILLIS = 2_000;
+    static final long SHARD_TIMEOUT_MILLIS = 2_000;
 
     public Command<?> command() {
         return CommandSpec.internal(ShardingSpecs.ZONE_VIOLATIONS_ON_CONFIG, CommandRequirements.Kind.READ, Fields::own)
@@ -79,7 +79,7 @@ public record ZoneViolations(ConfigServices services) {
         sampled.stream()
                 .filter(name -> ZoneGuard.isZoned(catalog, Namespace.parse(name)))
                 .forEach(name -> found.add(violation("samples", name)));
-        BsonArray missing = new BsonArray();
+        Set<ShardId> missing = new TreeSet<>();
         for (ShardRow shard : catalog.shards()) {
             try {
                 for (RangeDeletionTask task : rangeDeletions(shard.id(), operation)) {
@@ -94,9 +94,10 @@ public record ZoneViolations(ConfigServices services) {
                 }
             } catch (CommandException unreachable) {
                 operation.checkAlive();
-                missing.add(new BsonString(shard.id().name()));
+                missing.add(shard.id());
             }
         }
+        found.addAll(new UnmovedTenantData(services, missing, operation).find());
         for (BsonDocument departure : services.store().find(ZoneDepartures.COLLECTION, new BsonDocument())) {
             BsonDocument id = departure.getDocument("_id");
             ShardRow shard = shards.get(new ShardId(id.getString("shard").getValue()));
@@ -107,7 +108,12 @@ public record ZoneViolations(ConfigServices services) {
                         .append("leftAt", departure.get("leftAt")));
             }
         }
-        return new BsonDocument("violations", new BsonArray(List.copyOf(found))).append("missingShards", missing);
+        return new BsonDocument("violations", new BsonArray(List.copyOf(found)))
+                .append(
+                        "missingShards",
+                        new BsonArray(missing.stream()
+                                .map(shard -> new BsonString(shard.name()))
+                                .toList()));
     }
 
     private static void add(
@@ -131,7 +137,7 @@ public record ZoneViolations(ConfigServices services) {
         }
     }
 
-    private static BsonDocument violation(String kind, String namespace) {
+    static BsonDocument violation(String kind, String namespace) {
         return new BsonDocument("kind", new BsonString(kind)).append("ns", new BsonString(namespace));
     }
 
