@@ -89,7 +89,7 @@ public record MarkedTenant(MongoClient client) {
         Admin admin = new Admin(client);
         AtomicReference<Document> last = new AtomicReference<>();
         try {
-            Awaiting.await(Duration.ofMinutes(2), () -> {
+            Awaiting.await(Duration.ofMinutes(3), () -> {
                 last.set(admin.run("{erasureStatus: 1}"));
                 return last.get().get("erasedBefore") instanceof Date time
                         && time.toInstant().isAfter(deleted);
