@@ -3,7 +3,6 @@ package io.ostraka.bench;
 import io.ostraka.bench.compare.BroadcastBench;
 import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.compare.FeatureBench;
-import io.ostraka.bench.compare.HeadlineBench;
 import io.ostraka.bench.compare.OutagesBench;
 import io.ostraka.bench.compare.UniqueIdsBench;
 import io.ostraka.bench.scale.ChunkCountBench;
@@ -21,7 +20,6 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench all DIR [PATTERN] [OPTION ...]  every feature beside the MongoDB in DIR, worst first; see all --help
-                   ostraka bench headline DIR           the README's figures beside the MongoDB in DIR, as a table and a plot
                    ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: speed, memory, the loss of a host
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
@@ -38,7 +36,7 @@ public final class Main {
                    ostraka bench series DIR [NAME=VALUE ...]  time series beside the MongoDB in DIR: disk, inserts, dashboards
                    ostraka bench search DIR --text [OPTION ...]  text search beside PostgreSQL; DIR keeps the downloads
                    ostraka bench chunks [COUNT]        snapshot reads, migrations, zones and a resharding with 800 and 64,000 chunks
-                   ostraka bench soak [MINUTES [DIR]]  checked load with kills, overload, a backup and an undo; plots resource use
+                   ostraka bench soak [MINUTES [DIR]]  checked load on three hosts, with kills, overload, a backup and an undo; plots resource use
                    ostraka bench watchers [DIR] [NAME=VALUE ...]  CPU time per insert beside 1,000 change streams, and beside the MongoDB in DIR
             """;
 
@@ -50,7 +48,6 @@ public final class Main {
         // The driver logs every command by default, which would dominate the measurements.
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         switch (what) {
-            case "headline" -> HeadlineBench.run(rest);
             case "all" -> System.exit(FeatureBench.run(rest));
             case "concurrent", "generated", "pipelines", "standard" -> CompareCommand.run(what, rest);
             case "broadcast" -> BroadcastBench.run(rest);

@@ -1,9 +1,7 @@
 package io.ostraka.bench.compare;
 
-import io.ostraka.bench.report.Figure;
 import java.nio.ByteBuffer;
 import java.nio.ByteOrder;
-import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Locale;
@@ -77,16 +75,16 @@ final class ConcurrentComparison {
         var _ = on.fill("orders", size, id -> Orders.order(id, size));
     }
 
-    static List<Figure> run(Deployment ostraka, Deployment mongodb, int size, int warmUpSeconds) {
+    static void run(Deployment ostraka, Deployment mongodb, int size, int warmUpSeconds) {
         ConcurrentComparison theirs = new ConcurrentComparison(mongodb, size);
         // This also warms up the client, which would otherwise slow whichever side runs first.
         for (Action action : Action.values()) {
             var _ = theirs.measure(action, 2_000);
         }
         ConcurrentComparison ours = new ConcurrentComparison(ostraka, size);
-        List<Figure> figures = new ArrayList<>();
+
         for (Action action : Action.values()) {
-            figures.add(report(action + ", first 10 s", ours.measure(action, 2_500), theirs.measure(action, 2_500)));
+            report(action + ", first 10 s", ours.measure(action, 2_500), theirs.measure(action, 2_500));
         }
         for (int pass = 0; pass < warmUpSeconds / 3; pass++) {
             for (Action action : List.of(Action.FIND, Action.INSERT_ONE, Action.INCREMENT)) {
@@ -100,7 +98,7 @@ final class ConcurrentComparison {
                 our = our.plus(ours.measure(action, ROUND_MILLIS));
                 their = their.plus(theirs.measure(action, ROUND_MILLIS));
             }
-            figures.add(report(action + ", warm", our, their));
+            report(action + ", warm", our, their);
         }
         // Peak memory is compared afterwards, so both sides must hold the same data.
         int most = Math.max(ours.inserted.get(), theirs.inserted.get());
@@ -110,10 +108,9 @@ final class ConcurrentComparison {
             }
             Answers.checkEqual("inserts", side.on.collection("inserted").countDocuments(), side.inserted.longValue());
         }
-        return figures;
     }
 
-    private static Figure report(String name, Result ours, Result theirs) {
+    private static void report(String name, Result ours, Result theirs) {
         System.out.printf(
                 Locale.ROOT,
                 "%-24s %7.0f/s against %7.0f/s %5.2f; p99 %6.1f against %6.1f ms; server CPU %.0f against %.0f us%n",
@@ -125,7 +122,6 @@ final class ConcurrentComparison {
                 theirs.p99Millis(),
                 ours.cpuMicros(),
                 theirs.cpuMicros());
-        return Figure.rate(name, "per second", ours.perSecond(), theirs.perSecond());
     }
 
     private Result measure(Action action, long millis) {

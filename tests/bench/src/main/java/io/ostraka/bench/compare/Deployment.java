@@ -15,12 +15,9 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * One side of a comparison. Both sides acknowledge writes after a majority has synced them to disk.
- *
- * @param startSeconds the time to start the processes, one after another, and to assemble them
  */
 @NullMarked
-record Deployment(
-        ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder, double startSeconds) {
+record Deployment(ProcessCluster processes, MongoClient client, boolean sharded, boolean insertionOrder) {
     private static final int LOAD_BATCH = 5_000;
 
     static Deployment start(ProcessCluster processes, String shape) throws IOException {
@@ -36,17 +33,14 @@ record Deployment(
                         "The shape must be member, replicas, shards or insertion, not " + shape);
         };
         Deployment deployment = new Deployment(
-                processes,
-                client,
-                isSharded(shape),
-                shape.equals("insertion") && !processes.runsMongodb(),
-                (System.nanoTime() - start) / 1e9);
+                processes, client, isSharded(shape), shape.equals("insertion") && !processes.runsMongodb());
+        double startSeconds = (System.nanoTime() - start) / 1e9;
         deployment.reset();
         processes.awaitIdle();
         System.out.printf(
                 Locale.ROOT,
                 "Ready after %.1f s, idle after %.1f s%n",
-                deployment.startSeconds,
+                startSeconds,
                 (System.nanoTime() - start) / 1e9);
         return deployment;
     }

@@ -43,13 +43,13 @@ final class GeneratedComparison {
     }
 
     /** Runs one pass for each seed, after a warm-up on other seeds, and returns the geometric mean of all queries. */
-    Figure runSeeds(int size, List<Long> seeds) {
+    void runSeeds(int size, List<Long> seeds) {
         for (int i = 1; i <= WARM_UP_COLLECTIONS; i++) {
             QueryGenerator generator = load(-i, 1_500, List.of(ours));
             Stream.generate(generator::query).limit(WARM_UP_QUERIES).forEach(query -> send(ours, parse(query)));
         }
         ours.processes().awaitIdle();
-        List<Figure> means = new ArrayList<>();
+
         for (long seed : seeds) {
             List<Figure> figures = new ArrayList<>();
             for (int i = 0; i < COLLECTIONS; i++) {
@@ -59,16 +59,15 @@ final class GeneratedComparison {
                         .limit(QUERIES)
                         .forEach(query -> figures.add(compare(query)));
             }
-            means.add(Figure.geometricMean(figures));
+
             System.out.printf(
                     Locale.ROOT,
                     "Seed %d: geometric mean %.2f; %d of %d queries below 0.5%n",
                     seed,
-                    means.getLast().ratio(),
+                    Figure.geometricMean(figures).ratio(),
                     figures.stream().filter(figure -> figure.ratio() < 0.5).count(),
                     figures.size());
         }
-        return Figure.geometricMean(means);
     }
 
     private static QueryGenerator load(long seed, int size, List<Deployment> sides) {

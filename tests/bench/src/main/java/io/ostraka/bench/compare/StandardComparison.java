@@ -1,6 +1,5 @@
 package io.ostraka.bench.compare;
 
-import io.ostraka.bench.report.Figure;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.List;
@@ -22,7 +21,7 @@ final class StandardComparison {
 
     private final SplittableRandom seeds = new SplittableRandom(1);
 
-    List<Figure> run(Deployment ours, Deployment theirs, int size, int warmUpSeconds) {
+    void run(Deployment ours, Deployment theirs, int size, int warmUpSeconds) {
         List<Ycsb> tables = List.of(new Ycsb(ours, size), new Ycsb(theirs, size));
         List<OrderEntry> shops = List.of(new OrderEntry(ours), new OrderEntry(theirs));
         List<Mix> mixes = new ArrayList<>();
@@ -38,7 +37,7 @@ final class StandardComparison {
             var _ = perSecond((second % 2 == 0 ? mixes.getLast() : mixes.get(second / 2 % 6)).ours);
         }
         ours.processes().awaitIdle();
-        List<Figure> figures = new ArrayList<>();
+
         for (Mix mix : mixes) {
             double[] our = new double[ROUNDS];
             double[] their = new double[ROUNDS];
@@ -48,17 +47,16 @@ final class StandardComparison {
             }
             Arrays.sort(our);
             Arrays.sort(their);
-            figures.add(Figure.rate(mix.name, "per second", our[ROUNDS / 2], their[ROUNDS / 2]));
+
             System.out.printf(
                     Locale.ROOT,
                     "%-12s %7.0f/s against %7.0f/s %5.2f%n",
                     mix.name,
                     our[ROUNDS / 2],
                     their[ROUNDS / 2],
-                    figures.getLast().ratio());
+                    our[ROUNDS / 2] / their[ROUNDS / 2]);
         }
         shops.forEach(OrderEntry::check);
-        return figures;
     }
 
     private double perSecond(Consumer<RandomGenerator> operation) {

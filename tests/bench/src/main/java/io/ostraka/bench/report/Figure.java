@@ -35,8 +35,4 @@ public record Figure(String name, String unit, double ostraka, double mongodb, d
         return Math.exp(
                 figures.stream().mapToDouble(value).map(Math::log).average().orElseThrow());
     }
-
-    public Figure named(String other) {
-        return new Figure(other, unit, ostraka, mongodb, ratio);
-    }
 }

@@ -1,7 +1,6 @@
 package io.ostraka.bench.size;
 
 import com.mongodb.client.model.Filters;
-import io.ostraka.bench.report.Figure;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.time.Clock;
 import java.io.IOException;
@@ -18,11 +17,6 @@ import org.jspecify.annotations.NullMarked;
 /** Adds a shard under {@link SteadyClients}, without the page cache. Bytes and CPU time are those of all shard members. */
 @NullMarked
 final class MoveCases {
-    private record Move(double megabytesPerSecond, double p99Millis) {}
-
-    /** The measurements of one system; {@code scanSeconds} is NaN for a hashed key. */
-    private record Addition(double scanSeconds, double findsPerSecond, Move move) {}
-
     private final ShardedCluster cluster;
     private final ShardedEvents events;
 
@@ -50,37 +44,20 @@ final class MoveCases {
     static void addShard(MoveSettings settings) throws IOException {
         for (String key : settings.keys()) {
             for (String system : settings.systems()) {
-                var _ = addShard(settings, system, key);
+                try (ShardedCluster cluster = new ShardedCluster(settings, system, 2)) {
+                    new MoveCases(cluster, key).addOne(key.equals("ranged"));
+                }
             }
         }
     }
 
-    /** Goes from one shard to two with a ranged key, in Ostraka's default layout and in MongoDB. */
-    static List<Figure> compareAddingShard(MoveSettings settings) throws IOException {
-        Addition ours = addShard(settings, "shardKey", "ranged");
-        Addition theirs = addShard(settings, "mongodb", "ranged");
-        return List.of(
-                Figure.cost("Uncached: scan one tenant", "ms", 1e3 * ours.scanSeconds, 1e3 * theirs.scanSeconds),
-                Figure.rate("Uncached: finds by shard key", "per second", ours.findsPerSecond, theirs.findsPerSecond),
-                Figure.rate(
-                        "Uncached: fill a second shard",
-                        "MB/s",
-                        ours.move.megabytesPerSecond,
-                        theirs.move.megabytesPerSecond),
-                Figure.cost("Uncached: clients' p99 while it fills", "ms", ours.move.p99Millis, theirs.move.p99Millis));
-    }
-
-    private static Addition addShard(MoveSettings settings, String system, String key) throws IOException {
-        try (ShardedCluster cluster = new ShardedCluster(settings, system, 2)) {
-            return new MoveCases(cluster, key).addOne(key.equals("ranged"));
-        }
-    }
-
-    private Addition addOne(boolean byTenant) throws IOException {
+    private void addOne(boolean byTenant) throws IOException {
         try (PageCacheEvictor _ = cluster.evictPages()) {
             cluster.addShards(1);
             warmUp();
-            double scanSeconds = byTenant ? events.scanLargeTenant() : Double.NaN;
+            if (byTenant) {
+                events.scanLargeTenant();
+            }
             long before = cluster.usage().readBytes();
             Clients.Result finds = Clients.run(8, stepSeconds, 2, events::find);
             SizeBench.print(
@@ -89,10 +66,7 @@ final class MoveCases {
                     finds.p99Millis(),
                     (cluster.usage().readBytes() - before) / 1024.0 / stepSeconds / finds.perSecond());
 
-            return new Addition(
-                    scanSeconds,
-                    finds.perSecond(),
-                    measure("One shard to two", List.of("shard1"), () -> balance(this::isBalanced)));
+            measure("One shard to two", List.of("shard1"), () -> balance(this::isBalanced));
         }
     }
 
@@ -134,12 +108,12 @@ final class MoveCases {
     }
 
     /** Counts as moved what the given shards have gained or lost. */
-    private Move measure(String name, List<String> shards, DoubleSupplier move) throws IOException {
+    private void measure(String name, List<String> shards, DoubleSupplier move) throws IOException {
         long ownedBefore = ShardedEvents.bytesOn(cluster, shards);
         ShardedCluster.Usage before;
         double moved;
         boolean clean;
-        Move result;
+
         try (SteadyClients clients = new SteadyClients(name.hashCode(), events::findOrUpdate)) {
             SizeBench.pause(stepSeconds * 500L);
             SizeBench.print("  At rest: %s", clients.takeLatencies());
@@ -151,9 +125,9 @@ final class MoveCases {
                     "  %s: %.0f MB in %.1f s, %.1f MB/s; %s",
                     name, moved / 1e6, seconds, moved / 1e6 / seconds, latencies);
             printUsage("until the last commit", before, moved);
-            result = new Move(moved / 1e6 / seconds, latencies.p99Millis());
+
             if (!cluster.settings.cleanup()) {
-                return result;
+                return;
             }
             long start = System.nanoTime();
             clean = awaitAtMost(
@@ -168,7 +142,6 @@ final class MoveCases {
         }
         printUsage(clean ? "with the cleanup" : "with an unfinished cleanup", before, moved);
         SizeBench.print("    Peak resident MB of each member: %s", cluster.peakResidentMegabytes());
-        return result;
     }
 
     private void printUsage(String period, ShardedCluster.Usage before, double moved) throws IOException {

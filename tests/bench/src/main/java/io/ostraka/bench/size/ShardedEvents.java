@@ -154,7 +154,7 @@ final class ShardedEvents {
     }
 
     /** Returns the seconds that the scan takes. */
-    double scanLargeTenant() throws IOException {
+    void scanLargeTenant() throws IOException {
         long before = cluster.usage().readBytes();
         long start = System.nanoTime();
         // The second condition makes the server read every document.
@@ -163,7 +163,6 @@ final class ShardedEvents {
         SizeBench.print(
                 "  Scan of a tenant of %.1f MB: %.1f MB read in %.2f s",
                 found * EVENT_BYTES / 1e6, (cluster.usage().readBytes() - before) / 1e6, seconds);
-        return seconds;
     }
 
     private BsonDocument anyKey(SplittableRandom random) {

@@ -3,7 +3,6 @@ package io.ostraka.bench.size;
 import com.google.errorprone.annotations.FormatMethod;
 import io.ostraka.bench.cluster.Installation;
 import io.ostraka.bench.cluster.Server;
-import io.ostraka.bench.report.Figure;
 import io.ostraka.core.check.Check;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.time.Clock;
@@ -56,12 +55,6 @@ public final class SizeBench {
                 default -> ApplyCase.run();
             }
         }
-    }
-
-    /** Measures the headline cases on three times as much data as cache. */
-    public static List<Figure> headline(Path mongodb) throws IOException {
-        return MoveCases.compareAddingShard(MoveSettings.parse(
-                mongodb, List.of("megabytes=800", "seconds=40", "warmUp=25", "cleanup=false", "fastLoad=true")));
     }
 
     /** Ports are fixed, because a kept directory names its own in the replica set configuration. */
