@@ -58,7 +58,7 @@
     <big-math.version>2.3.2</big-math.version>
     <icu.version>79.1</icu.version>
     <lucene.version>10.6.1</lucene.version>
-    <quickjs4j.version>0.1.0</quickjs4j.version>
+    <quickjs4j.version>0.1.1</quickjs4j.version>
     <s2.version>2.0.0</s2.version>
     <guava.version>33.8.0-jre</guava.version>
     <slf4j.version>2.0.20</slf4j.version>
@@ -158,7 +158,7 @@
           <version>3.5.1</version>
         </plugin>
         <plugin><artifactId>maven-dependency-plugin</artifactId><version>3.11.0</version></plugin>
-        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.0</version></plugin>
+        <plugin><groupId>org.codehaus.mojo</groupId><artifactId>exec-maven-plugin</artifactId><version>3.8.1</version></plugin>
         <plugin>
           <artifactId>maven-compiler-plugin</artifactId>
           <version>3.16.0</version>
@@ -242,7 +242,7 @@
         <plugin>
           <groupId>org.codehaus.mojo</groupId>
           <artifactId>license-maven-plugin</artifactId>
-          <version>2.10.0</version>
+          <version>2.11.1</version>
           <configuration>
             <failOnMissing>true</failOnMissing>
             <failOnBlacklist>true</failOnBlacklist>

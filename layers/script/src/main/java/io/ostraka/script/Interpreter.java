@@ -65,7 +65,8 @@ final class Interpreter {
     void start(String source) {
         PinnedBuild.check(instance);
         Engine_ModuleExports exports = new Engine_ModuleExports(instance);
-        exports.initializeRuntime();
+        // The cycle collector stays off until QuickJs schedules it.
+        exports.initializeRuntime(Long.MAX_VALUE);
         byte[] bytes = source.getBytes(UTF_8);
         int address = exports.cabiRealloc(0, 0, 1, bytes.length);
         instance.memory().write(address, bytes);

@@ -5,31 +5,31 @@ import org.jspecify.annotations.NullMarked;
 import run.endive.runtime.Instance;
 
 /**
- * The function indexes and structure offsets of QuickJS-ng 0.15.0 in QuickJs4J 0.1.0, which exports none of them. To find them in
+ * The function indexes and structure offsets of QuickJS-ng 0.15.0 in QuickJs4J 0.1.1, which exports none of them. To find them in
  * another build, take a built-in function's index from the table, at the slot in its object, and follow its calls with {@code javap}.
  */
 @NullMarked
 final class PinnedBuild {
-    private static final int FUNCTION_COUNT = 2039;
+    private static final int FUNCTION_COUNT = 2031;
 
     // Internal functions.
-    static final int JS_CALL_CONSTRUCTOR_INTERNAL = 505;
-    static final int JS_CALL_INTERNAL = 506;
-    static final int JS_FREE_VALUE_RT = 508;
-    static final int JS_NEW_STRING8_LEN = 631;
-    static final int JS_TO_STRING_INTERNAL = 643;
-    static final int JS_DEFINE_PROPERTY_VALUE_VALUE = 661;
-    static final int JS_TO_BOOL_FREE = 675;
+    static final int JS_CALL_CONSTRUCTOR_INTERNAL = 491;
+    static final int JS_CALL_INTERNAL = 492;
+    static final int JS_FREE_VALUE_RT = 494;
+    static final int JS_NEW_STRING8_LEN = 617;
+    static final int JS_TO_STRING_INTERNAL = 629;
+    static final int JS_DEFINE_PROPERTY_VALUE_VALUE = 647;
+    static final int JS_TO_BOOL_FREE = 661;
 
     // Built-in functions.
-    static final int OBJECT_KEYS = 1075;
-    static final int OBJECT_CREATE = 1253;
-    static final int ARRAY_OF = 1306;
-    static final int REFLECT_GET = 1427;
-    static final int REFLECT_HAS = 1428;
+    static final int OBJECT_KEYS = 1061;
+    static final int OBJECT_CREATE = 1239;
+    static final int ARRAY_OF = 1292;
+    static final int REFLECT_GET = 1413;
+    static final int REFLECT_HAS = 1414;
 
     /** The table slot of {@code js_malloc_usable_size}. */
-    static final int USABLE_SIZE_SLOT = 393;
+    static final int USABLE_SIZE_SLOT = 383;
 
     /** The global variable that holds the stack pointer. The stack starts at address 0 and grows towards it. */
     static final int STACK_POINTER = 0;

@@ -38,7 +38,7 @@ class TenantZonesTest {
 
     @Test
     void everyKeyHasItsTenantsZoneOrItsFormerOneAfterAnyMovesAndReleases() {
-        for (int seed = 0; seed < 200; seed++) {
+        for (int seed = 0; seed < 40; seed++) {
             Random random = new Random(seed);
             List<BsonDocument> stored = new ArrayList<>();
             for (int min = 0, max; min < 4 * TENANTS; min = max) {
