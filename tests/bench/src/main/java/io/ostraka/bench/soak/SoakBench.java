@@ -211,8 +211,7 @@ public final class SoakBench {
 
     /** Sends more scans than the cluster can finish, and repeats those that miss their time limit. */
     private void overload() throws IOException {
-        // One scan alone meets its time limit, so later timeouts are due to the burst.
-        scan();
+        awaitTimelyScan();
         AtomicInteger timeouts = new AtomicInteger();
         long start = System.nanoTime();
         try (ExecutorService threads = Executors.newVirtualThreadPerTaskExecutor()) {
@@ -232,6 +231,21 @@ public final class SoakBench {
         }
         if (timeouts.get() == 0) {
             throw new IOException("The burst did not overload the cluster");
+        }
+    }
+
+    /** Waits until one scan alone meets its time limit, so that later timeouts are due to the burst. A new host can delay that. */
+    private void awaitTimelyScan() {
+        long start = System.nanoTime();
+        while (true) {
+            try {
+                scan();
+                return;
+            } catch (MongoExecutionTimeoutException e) {
+                if (System.nanoTime() - start > ROUND.toNanos()) {
+                    throw e;
+                }
+            }
         }
     }
 
