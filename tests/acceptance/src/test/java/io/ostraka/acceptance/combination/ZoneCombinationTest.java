@@ -28,7 +28,8 @@ class ZoneCombinationTest {
             "moveChunk", "movePrimary", "reshardCollection", "removeShard", "createIndexes", "createSearchIndexes");
 
     /** These need the simulation, several members or a rare state. */
-    private static final Set<String> OPTIONAL = Set.of("idle", "resync a member", "allow migrations");
+    private static final Set<String> OPTIONAL =
+            Set.of("idle", "resync a member", "allow migrations", "revert", "finalize");
 
     @TempDir
     Path directory;

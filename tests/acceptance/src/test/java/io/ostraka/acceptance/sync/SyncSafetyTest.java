@@ -9,6 +9,8 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import com.mongodb.client.MongoDatabase;
+import io.ostraka.acceptance.node.OneNode;
+import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
@@ -92,14 +94,19 @@ class SyncSafetyTest {
 
     @ParameterizedTest
     @ValueSource(strings = {"errorCode: 462", "errorCode: 96, errorLabels: ['SystemOverloadedError']"})
-    void overloadIsRetried(String error) {
-        try (SyncProcess sync = source.start("", target)) {
+    void overloadIsRetried(String error, @TempDir Path directory) {
+        try (OneNode failing = new OneNode(directory, Side.port(2));
+                MongoClient client = failing.client();
+                SyncProcess sync = SyncProcess.start("", "mongodb://127.0.0.1:" + failing.port(), target.uri)) {
+            Admin admin = new Admin(client);
             sync.awaitFollowing();
-            source.admin("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['getMore'], "
-                    + error + "}}");
+            admin.run("{configureFailPoint: 'failCommand', mode: 'alwaysOn', data: {failCommands: ['getMore'], " + error
+                    + "}}");
             sync.awaitOutput("Retrying");
-            source.admin("{configureFailPoint: 'failCommand', mode: 'off'}");
-            source.run("{insert: 'users', documents: [{_id: 3, e: 3}]}");
+            admin.run("{configureFailPoint: 'failCommand', mode: 'off'}");
+            client.getDatabase("shop")
+                    .getCollection("users")
+                    .insertMany(List.of(new Document(), new Document(), new Document()));
             Awaiting.await(() -> target.collection("users").countDocuments() == 3);
         }
     }
@@ -167,7 +174,7 @@ class SyncSafetyTest {
         copy();
         source.admin("{setUserWriteBlockMode: 1, global: true}");
         target.admin(
-                "{update: 'ostraka_sync', updates: [{q: {_id: 'job'}, u: {$set: {phase: 'COMMITTED', owner: 'killed', cutover: true}}}]}");
+                "{update: 'ostraka_sync', updates: [{q: {_id: 'job'}, u: {$set: {phase: 'COMMITTED', owner: 'killed', cutover: true, decidedAt: Timestamp(1, 1)}}}]}");
         assertThat(source.start("", target).exitsWith(1)).contains("decided but unfinished");
         assertThat(source.start("check", target).exitsWith(1)).contains("decided but unfinished");
         assertThat(new SyncProcess(List.of("abort", "--to", target.uri)).exitsWith(1))
@@ -346,7 +353,7 @@ class SyncSafetyTest {
 
     @Test
     void anIdOnTwoShardsPreventsTheCutover() {
-        source.admin("{shardCollection: 'shop.twice', key: {k: 'hashed'}}");
+        source.admin("{shardCollection: 'shop.twice', key: {k: 'hashed'}, uniqueIds: false}");
         source.client
                 .getDatabase("shop")
                 .runCommand(doc(
@@ -372,10 +379,11 @@ class SyncSafetyTest {
           {name: 'b', key: {sku: 1}}, {name: 'c', key: {code: 1}, unique: true, sparse: true, hidden: true}]}""");
         String plan = Files.writeString(directory.resolve("plan.json"), """
         {database: "shop", target: "ostraka", collections: [
-          {namespace: "shop.users", shard: true, key: {_id: 1}, globalUniqueIndexes: true, reason: "text",
+          {namespace: "shop.users", shard: true, key: {_id: 1}, globalUniqueIndexes: {zone: "EU"}, reason: "text",
            zones: [{zone: "EU", min: {_id: 2}, max: {_id: {$maxKey: 1}}}]},
           {namespace: "shop.lines", shard: true, key: {user: 1}, colocateWith: "shop.users",
-           globalUniqueIndexes: true, globalIndexes: [{key: {sku: 1}, name: "b"}, {key: {_id: 1}, name: "d"}]}]}
+           globalUniqueIndexes: {zone: "EU"},
+           globalIndexes: [{key: {sku: 1}, name: "b"}, {key: {_id: 1}, name: "d"}]}]}
         """).toString();
         assertThat(source.start("", target, "--plan", plan).exitsWith(1)).contains("zone 'EU'");
         target.admin("{addShardToZone: 'shard1', zone: 'EU'}");
