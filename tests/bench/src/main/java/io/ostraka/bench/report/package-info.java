@@ -1,2 +1,2 @@
-/** Measurements of Ostraka beside MongoDB, and their presentation as a table and a plot. */
+/** Measurements of Ostraka beside MongoDB, and their presentation as a table. */
 package io.ostraka.bench.report;
