@@ -251,6 +251,8 @@ class ChangeStreamRoutingTest {
             this.network = network;
             client = world.client();
             admin("{balancerStop: 1}");
+            // Otherwise each shard's heartbeat also reads the list of shards, which streams must not do for each event.
+            admin("{setClusterParameter: {directShardAccess: {reject: false}}}");
             admin("{enableSharding: 'd', primaryShard: 'shard0'}");
             insert("plain", 0);
             insert("moved", 0);

@@ -33,6 +33,9 @@ class LargeClusterTest {
             }
             Client client = world.client();
             CheckedWriters writers = createCollection(world, chunks);
+            // The entries of the ID index have chunks too.
+            int allChunks = countChunks(client, "{}");
+            assertThat(allChunks).isEqualTo(chunks + shards);
             network.begin();
             writers.during(() -> {
                 for (int key = 0; key < MIGRATIONS; key++) {
@@ -48,7 +51,7 @@ class LargeClusterTest {
             network.heal();
             world.settle();
             System.out.println(writers.check() + " checked writes, " + network.summary());
-            assertThat(countChunks(client, "{}")).isEqualTo(chunks);
+            assertThat(countChunks(client, "{}")).isEqualTo(allChunks);
             assertThat(client.all("admin", BsonDocument.parse("{checkMetadataConsistency: 1}")))
                     .isEmpty();
             client.admin("{commitShardRemoval: 'shard1'}");

@@ -54,7 +54,8 @@ final class MeasuredOperations {
                         "{clusterOperations: 1}",
                         "{broadcastQueries: 1}"));
         repeat("find by key", () -> cost(() -> cluster.run(client, FIND)));
-        repeat("insert", () -> cost(cluster::insert));
+        repeat("insert", () -> cost(() -> cluster.write(client, "{insert: '@', documents: [{k: " + KEY + "}]}")));
+        repeat("insert with a numeric _id", this::insertWithRemoteEntry);
         repeat("update by key", () -> cost(() -> cluster.update(client, KEY)));
         repeat("broadcast read", () -> cost(() -> cluster.run(client, "{find: '@', filter: {n: -1}}")));
         repeat("transaction on two shards", () -> cost(this::transaction));
@@ -87,6 +88,19 @@ final class MeasuredOperations {
             work.run();
             cluster.pause(AFTERMATH);
         });
+    }
+
+    /** Inserts an {@code _id} whose entry is on another shard. A first insert opens the connection to that shard. */
+    private Cost insertWithRemoteEntry() {
+        while (true) {
+            names++;
+            String document = "{_id: " + -names + ", k: " + KEY + "}";
+            Runnable insert = () -> cluster.write(client, "{insert: '@', documents: [" + document + "]}");
+            if (cost(insert).requests().containsKey("_shardsvrWriteGlobalIndex")) {
+                cluster.write(client, "{delete: '@', deletes: [{q: " + document + ", limit: 1}]}");
+                return cost(insert);
+            }
+        }
     }
 
     private void transaction() {

@@ -25,12 +25,14 @@ class ShardCountTest {
      * {@code 1} is constant and {@code n} is linear. {@code bytes} is linear only in the size of messages and log entries.
      * {@code log bytes} is linear only in the size of log entries, because a shard logs all its ranges when one of them changes.
      * One collection's balancer status needs the sizes of all collections, because a shard's load is their sum.
+     * After a shard's failover, its splitter reads the routing of each collection in the background.
      */
     private static final String TABLE = """
             operation                        | shards | chunks    | collections | zone ranges | sessions | streams | routers
             idling                           | n      | 1         | bytes       | 1           | 1        | 1       | n
             find by key                      | 1      | 1         | 1           | 1           | 1        | 1       | 1
             insert                           | 1      | 1         | 1           | 1           | 1        | 1       | 1
+            insert with a numeric _id        | 1      | 1         | 1           | 1           | 1        | 1       | 1
             update by key                    | 1      | 1         | 1           | 1           | 1        | 1       | 1
             broadcast read                   | n      | 1         | 1           | 1           | 1        | 1       | 1
             transaction on two shards        | 1      | 1         | 1           | 1           | 1        | 1       | 1
@@ -38,14 +40,14 @@ class ShardCountTest {
             first migration                  | 1      | log bytes | 1           | 1           | bytes    | n       | 1
             repeated migration               | 1      | log bytes | 1           | 1           | 1        | n       | 1
             snapshot read across a migration | 1      | 1         | 1           | 1           | 1        | 1       | 1
-            updateMany meets a migration     | n      | bytes     | 1           | 1           | 1        | 1       | 1
+            updateMany meets a migration     | n      | 1         | 1           | 1           | 1        | 1       | 1
             balancerCollectionStatus         | n      | 1         | bytes       | 1           | 1        | 1       | 1
             balancer round                   | n      | 1         | bytes       | 1           | 1        | 1       | 1
             console, overview                | n      | 1         | bytes       | 1           | 1        | 1       | n
             console, collection tabs         | n      | 1         | 1           | bytes       | 1        | 1       | 1
             console, other tabs              | n      | 1         | bytes       | 1           | 1        | bytes   | n
             router start                     | bytes  | bytes     | 1           | 1           | 1        | 1       | 1
-            shard failover                   | 1      | bytes     | bytes       | 1           | 1        | 1       | 1
+            shard failover                   | 1      | bytes     | n           | 1           | 1        | 1       | 1
             config failover                  | n      | 1         | bytes       | 1           | 1        | 1       | 1
             shardCollection                  | n      | 1         | 1           | 1           | 1        | 1       | 1
             resharding's switch              | n^2    | log bytes | 1           | log bytes   | 1        | n       | 1

@@ -135,7 +135,8 @@ final class SizedCluster implements AutoCloseable {
                 + "}, u: {$inc: {n: 1}}}]}";
     }
 
-    private void write(Client sender, String json) {
+    /** Sends a write of exactly one document. */
+    void write(Client sender, String json) {
         BsonDocument reply = sender.write(World.DATABASE, parse(json));
         assertThat(reply.getNumber("n").intValue()).as("%s", reply).isOne();
     }

@@ -504,6 +504,7 @@ class SlowOperationsTest {
     void reshardingFindsAnIdThatTwoDonorsSendAtOnce() throws Exception {
         shards = 3;
         simulate(() -> {
+            run("admin", "{shardCollection: 'd.c', key: {k: 1}, uniqueIds: false}");
             world.slowLargeWrites(2, Duration.ofSeconds(3));
             AtomicBoolean inserted = new AtomicBoolean();
             network.observe(frame -> {
