@@ -44,13 +44,17 @@ final class HotSpots {
 
     private HotSpots() {}
 
-    /** Returns the shard with at least twice its even share of the load, or 80% of it, if that is beyond chance. */
+    /**
+     * Returns the shard with at least twice its even share of the load, or 80% of it. Real loads are never even, so
+     * the count must also be beyond chance for a shard whose true share is halfway to that limit.
+     */
     private static Optional<ShardId> hotShard(KeySamples load, List<ShardId> shards) {
-
-        double even = load.count() / shards.size();
-        double threshold = Math.max(
-                Math.min(0.8 * load.count(), 2 * even),
-                even + STANDARD_ERRORS * Math.sqrt(Math.max(4, even * (1 - 1.0 / shards.size()))));
+        double even = 1.0 / shards.size();
+        double limit = Math.min(0.8, 2 * even);
+        double ordinary = (even + limit) / 2;
+        double variance = Math.max(4, load.count() * ordinary * (1 - ordinary));
+        double threshold =
+                Math.max(limit * load.count(), ordinary * load.count() + STANDARD_ERRORS * Math.sqrt(variance));
         return shards.stream()
                 .max(Comparator.comparingDouble(shard -> load.ofShard(shard).count()))
                 .filter(shard -> load.ofShard(shard).count() >= threshold);
@@ -262,11 +266,12 @@ final class HotSpots {
         return periods.size() == MIN_PERIODS && (ascends(periods) || ascends(periods.reversed()));
     }
 
-    /** Whether the load leaves its keys from one period to the next, so that moving or splitting them would not help. */
-    private static boolean movesOn(List<KeySamples.Access> accesses) {
+    /** Whether the load leaves its keys between any two periods, so that moving or splitting them would not help. */
+    static boolean movesOn(List<KeySamples.Access> accesses) {
         List<List<KeySamples.Access>> periods = periods(accesses);
-        return IntStream.range(1, periods.size())
-                .mapToObj(i -> periods.subList(i - 1, i + 1))
+        return IntStream.range(0, periods.size())
+                .boxed()
+                .flatMap(i -> periods.stream().skip(i + 1L).map(later -> List.of(periods.get(i), later)))
                 .anyMatch(pair -> ascends(pair) || ascends(pair.reversed()));
     }
 
