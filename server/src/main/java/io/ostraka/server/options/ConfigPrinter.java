@@ -55,7 +55,7 @@ final class ConfigPrinter {
         }
     }
 
-    /** Adds the settings that have a default. */
+    /** Adds the settings that have a default, except the cache size, which must follow the memory of each start. */
     private static void putResolved(Document root, ServerSettings settings) {
         put(root, "net.bindIp", String.join(",", settings.bindIps()));
         put(root, "net.port", settings.port());
@@ -78,10 +78,6 @@ final class ConfigPrinter {
                     root,
                     "operationProfiling.mode",
                     List.of("off", "slowOp", "all").get(settings.slow().level()));
-            put(
-                    root,
-                    "storage.wiredTiger.engineConfig.cacheSizeGB",
-                    Math.round(settings.cacheBytes() * 100.0 / (1 << 30)) / 100.0);
             put(root, "storage.dbPath", settings.dbpath().toString());
             put(root, "replication.oplogSizeMB", settings.oplog().megabytes());
         }

@@ -44,6 +44,12 @@ class ConfigPrinterTest {
     }
 
     @Test
+    void theCacheSizeIsPrintedOnlyIfItWasGiven() {
+        assertThat(print("mongod")).doesNotContain("cacheSizeGB");
+        assertThat(print("mongod", "--wiredTigerCacheSizeGB=0.5")).containsPattern("cacheSizeGB: '?0.5");
+    }
+
+    @Test
     void mergesFlagsFileAndDefaultsIntoAReusableFile() throws IOException {
         String yaml = print(
                 "mongod",
