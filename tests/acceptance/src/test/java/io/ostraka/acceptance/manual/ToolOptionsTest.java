@@ -13,6 +13,7 @@ import org.junit.jupiter.api.Test;
 class ToolOptionsTest {
     private static final Path PAGE = Path.of("../../docs/reference/tools.md");
     private static final List<String> COMMANDS = List.of(
+            "init",
             "cluster",
             "demo",
             "backup",

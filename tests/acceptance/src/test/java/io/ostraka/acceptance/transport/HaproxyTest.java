@@ -119,8 +119,8 @@ class HaproxyTest {
         String settings = Files.readString(Path.of("../../docs/operations/load-balancer.md"))
                 .replaceAll("(?s).*```haproxy(.*?) *```.*", "$1")
                 .replace("balancer:27017", "127.0.0.1:" + port)
-                .replace("router1:27020", "127.0.0.1:" + (port + 1))
-                .replace("router2:27020", "127.0.0.1:" + (port + 2) + " no-send-proxy-v2 send-proxy");
+                .replace("router1:27016", "127.0.0.1:" + (port + 1))
+                .replace("router2:27016", "127.0.0.1:" + (port + 2) + " no-send-proxy-v2 send-proxy");
         Path file = Files.writeString(directory.resolve("haproxy.cfg"), settings + "option log-health-checks\n");
         return ChildProcess.startCommand(
                 List.of(COMPONENTS + "haproxy/usr/sbin/haproxy", "-db", "-n", "200", "-f", file.toString()),
