@@ -217,6 +217,7 @@ class UndoDdlTest {
                         .find(new Document("_id", "shop.a"))
                         .first();
                 assertThat(stored.getList("globalIndexes", Document.class, List.of()))
+                        .filteredOn(index -> !index.containsKey("idSecret"))
                         .hasSize(drop ? 1 : 0)
                         .noneMatch(index -> index.containsKey("drop"));
             }

@@ -246,7 +246,7 @@ class DocumentUndoTest {
     @Test
     @Tag("long")
     void keepsAnotherTenantsDocumentAfterAResharding() {
-        db.shardByTenant("c", 5);
+        db.shardByTenant("c", 5, ", uniqueIds: false");
         db.insert("c", "{_id: 1, tenant: 1}, {_id: 1, tenant: 7}, {_id: 2, tenant: 1}");
         BsonTimestamp time = db.now();
         db.delete("c", "{tenant: 1}");
