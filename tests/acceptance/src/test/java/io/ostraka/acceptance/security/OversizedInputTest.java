@@ -212,7 +212,10 @@ class OversizedInputTest extends SmallServersFixture {
     @MethodSource("hosts")
     @Tag("long")
     void storedDefinitionsAreLimited(String host) throws IOException {
-        try (WireClient root = new WireClient(host, "root")) {
+        try (WireClient root = new WireClient(host, "root");
+                WireClient router = new WireClient(servers.router, "root")) {
+            // A shard rejects a direct client that would create a database.
+            router.run("{enableSharding: 'large', $db: 'admin'}");
             String filter = "{a: '" + "x".repeat(2_000_000) + "'}";
             List<Integer> codes = IntStream.range(0, 50)
                     .mapToObj(i ->
@@ -228,7 +231,7 @@ class OversizedInputTest extends SmallServersFixture {
                                     + filter + "}]}"))))
                     .isEqualTo(EXCEEDED_MEMORY_LIMIT);
             root.run("{create: 'plain', $db: 'large'}");
-            root.run("{dropDatabase: 1, $db: 'large'}");
+            router.run("{dropDatabase: 1, $db: 'large'}");
         }
         servers.assertServing(host);
     }
