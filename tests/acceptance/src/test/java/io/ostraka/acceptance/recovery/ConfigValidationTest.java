@@ -29,20 +29,20 @@ class ConfigValidationTest {
                     "{horizons: {a: 'a.test:1:1'}}",
                     "{horizons: {a: ' a.test:1'}}",
                     "{horizons: {a: 'a.test,b.test'}}",
-                    "{horizons: {a: 'tcp://a.test:1'}}")) {
+                    "{horizons: {a: 'tcp://a.test:1'}}",
+                    "{horizons: 'a.test:1'}",
+                    "{tags: [{site: 'a'}]}",
+                    "{hidden: 'true'}")) {
                 assertThatThrownBy(() -> force(node, member, "{}"), member)
                         .hasMessageContaining("InvalidReplicaSetConfig");
             }
-            assertThat(node.admin().run("{hello: 1}")).containsEntry("setVersion", 1);
-            for (String member : List.of("{horizons: 'a.test:1'}", "{tags: [{site: 'a'}]}", "{hidden: 'true'}")) {
-                assertThat(force(node, member, "{}")).as(member).containsKey("warnings");
+            for (String settings : List.of("[]", "{catchUpTimeoutMillis: '1'}", "{getLastErrorModes: 1}")) {
+                assertThatThrownBy(() -> force(node, "{}", settings), settings)
+                        .hasMessageContaining("InvalidReplicaSetConfig");
             }
-            for (String settings : List.of(
-                    "[]",
-                    "{catchUpTimeoutMillis: '1'}",
-                    "{getLastErrorModes: 1}",
-                    "{getLastErrorModes: {m: {site: '2'}}}",
-                    "{getLastErrorModes: {m: {site: 0}}}")) {
+            assertThat(node.admin().run("{hello: 1}")).containsEntry("setVersion", 1);
+            for (String settings :
+                    List.of("{getLastErrorModes: {m: {site: '2'}}}", "{getLastErrorModes: {m: {site: 0}}}")) {
                 assertThat(force(node, "{}", settings)).as(settings).containsKey("warnings");
                 Document stored = node.admin().run("{replSetGetConfig: 1}").get("config", Document.class);
                 node.admin()

@@ -132,6 +132,8 @@ class DamagedPrimaryTest {
             try (RouterProcess router =
                             RouterProcess.start(InProcess.settings(0, Optional.empty()), "config/" + node.address());
                     MongoClient client = ClusterByHand.direct(router.address())) {
+                // A balancer round between the flush and the damage would cache the intact block.
+                new Admin(client).run("{balancerStop: 1}");
                 damage(node);
 
                 node.admin().run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");

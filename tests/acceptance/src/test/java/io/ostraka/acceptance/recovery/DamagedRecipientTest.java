@@ -36,7 +36,7 @@ class DamagedRecipientTest {
             Document hello = recipient.admin().run("{hello: 1}");
             admin.run(new Document("addShard", hello.get("setName") + "/" + hello.get("me")).append("name", "b"));
             admin.run("{enableSharding: 'd', primaryShard: 'b'}");
-            admin.run("{shardCollection: 'd.c', key: {k: 1}}");
+            admin.run("{shardCollection: 'd.c', key: {k: 1}, uniqueIds: false}");
             admin.run("{moveRange: 'd.c', min: {k: 0}, max: {k: 9}, toShard: 'a', waitForDelete: true}");
             MongoCollection<Document> collection = client.getDatabase("d").getCollection("c");
             List<Document> documents = LocalMembers.documents(0, 100, 5_000);

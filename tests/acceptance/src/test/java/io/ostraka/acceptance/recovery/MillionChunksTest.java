@@ -155,12 +155,14 @@ class MillionChunksTest {
                 .insertMany(IntStream.range(0, DOCUMENTS)
                         .mapToObj(id -> keyOfDocument(id).append("_id", id).append("n", 0))
                         .toList());
+        // The entries of the ID index have chunks too.
+        long otherChunks = admin.config("chunks").estimatedDocumentCount() - 2;
         String primary = configPrimary().orElseThrow().address();
         step("split", () -> {
             BulkSplits.split(admin, primary, "d.c", 1, CHUNKS / 2, MillionChunksTest::key);
             BulkSplits.split(admin, primary, "d.c", CHUNKS / 2 + 1, CHUNKS, MillionChunksTest::key);
         });
-        assertThat(admin.config("chunks").estimatedDocumentCount()).isEqualTo(CHUNKS);
+        assertThat(admin.config("chunks").estimatedDocumentCount()).isEqualTo(CHUNKS + otherChunks);
         addConfigServer();
         addConfigServer();
 
