@@ -55,7 +55,7 @@ final class ConfigPrinter {
         }
     }
 
-    /** Adds the settings that have a default, except the cache size, which must follow the memory of each start. */
+    /** Adds the settings that have a default, except the cache and oplog sizes, which each start derives from its machine. */
     private static void putResolved(Document root, ServerSettings settings) {
         put(root, "net.bindIp", String.join(",", settings.bindIps()));
         put(root, "net.port", settings.port());
@@ -79,7 +79,6 @@ final class ConfigPrinter {
                     "operationProfiling.mode",
                     List.of("off", "slowOp", "all").get(settings.slow().level()));
             put(root, "storage.dbPath", settings.dbpath().toString());
-            put(root, "replication.oplogSizeMB", settings.oplog().megabytes());
         }
     }
 

@@ -44,8 +44,9 @@ class ConfigPrinterTest {
     }
 
     @Test
-    void theCacheSizeIsPrintedOnlyIfItWasGiven() {
-        assertThat(print("mongod")).doesNotContain("cacheSizeGB");
+    void theCacheAndOplogSizesArePrintedOnlyIfTheyWereGiven() {
+        assertThat(print("mongod")).doesNotContain("cacheSizeGB", "oplogSizeMB");
+        assertThat(print("mongod", "--oplogSize=990")).contains("oplogSizeMB: 990");
         assertThat(print("mongod", "--wiredTigerCacheSizeGB=0.5")).containsPattern("cacheSizeGB: '?0.5");
     }
 
