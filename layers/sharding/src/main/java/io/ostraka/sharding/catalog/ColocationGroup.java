@@ -13,6 +13,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
+import org.bson.BsonMaxKey;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -89,6 +90,18 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
                 .filter(range -> !Arrays.equals(
                         key.bounds().encode(range.min), key.bounds().encode(range.max)))
                 .toList();
+    }
+
+    /** Whether one chunk of the leader on this shard covers a member's range. A value that spans several chunks goes with the last. */
+    boolean isOnShard(ClusterCatalog catalog, BsonDocument min, BsonDocument max, ShardId shard) {
+        ShardKey key = leader().key();
+        byte[] end = key.bounds().encode(translate(max, key));
+        BsonDocument last = translate(min, key);
+        List.copyOf(last.keySet()).stream().skip(fields).forEach(field -> last.put(field, new BsonMaxKey()));
+        return catalog.chunk(leader().namespace(), key.bounds().encode(last))
+                .filter(chunk -> chunk.shard().equals(shard)
+                        && Arrays.compareUnsigned(end, chunk.range().max()) <= 0)
+                .isPresent();
     }
 
     /** Returns the member that leads after the leader has left. */

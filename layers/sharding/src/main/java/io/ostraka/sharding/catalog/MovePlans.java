@@ -146,6 +146,10 @@ public final class MovePlans {
             boolean waitForDelete,
             Function<MovePlan, LockTable.Ticket> acquire) {
         CollectionRow collection = catalog.require(namespace).row();
+        // A group's members must be able to gather on one shard before they can move into their zone.
+        boolean gathers = ColocationGroup.of(catalog, namespace)
+                .filter(group -> group.isOnShard(catalog, min, max, to))
+                .isPresent();
         UUID id = catalog.ids().uuid();
         Supplier<MovePlan> current = () -> new MovePlan(
                 id,
@@ -154,7 +158,7 @@ public final class MovePlans {
                 catalog.require(namespace).generation(),
                 min,
                 max,
-                donor(collection, min, max, to),
+                donor(collection, min, max, to, gathers),
                 to,
                 waitForDelete,
                 Decision.OPEN);
@@ -178,7 +182,7 @@ public final class MovePlans {
     }
 
     /** Validates a migration, and returns the shard that owns its range. */
-    private ShardId donor(CollectionRow collection, BsonDocument min, BsonDocument max, ShardId to) {
+    private ShardId donor(CollectionRow collection, BsonDocument min, BsonDocument max, ShardId to, boolean gathers) {
         Namespace namespace = collection.namespace();
         ShardRow recipient = catalog.shard(to);
         CollectionPlacement placement = catalog.require(namespace);
@@ -198,8 +202,7 @@ public final class MovePlans {
         }
         if (!from.equals(to)) {
             catalog.collection(namespace).ifPresent(MovePlans::checkEnabled);
-            // A group's members must be able to gather on one shard before they can move into their zone.
-            if (ColocationGroup.of(catalog, namespace).isEmpty()) {
+            if (!gathers) {
                 ZoneGuard.check(catalog, placement.row(), range, recipient);
             }
             if (collection.isUnsplittable() && !range.covers(chunks.getFirst().range())) {

@@ -111,6 +111,11 @@ public final class LockRequest {
         return new LockRequest("a global index change", namespace, Kind.OTHER, Stream.of(SHARED.on(CHUNKS, namespace)));
     }
 
+    /** For a new member of a colocation group, whose running migrations ignore the group. */
+    public static LockRequest joinGroup(Namespace namespace) {
+        return new LockRequest("shardCollection", namespace, Kind.OTHER, Stream.of(SHARED.on(CHUNKS, namespace)));
+    }
+
     /** For a change of the shard key that moves no documents. */
     public static LockRequest keyChange(String command, Namespace namespace) {
         return new LockRequest(command, namespace, Kind.OTHER, collection(namespace, EXCLUSIVE));

@@ -81,6 +81,24 @@ class MovePlansTest {
         assertThat(plans.decision(new UUID(9, 9))).isEqualTo(Decision.ABORTED);
     }
 
+    @Test
+    void aColocatedRangeLeavesItsZoneOnlyToJoinItsLeader() {
+        Namespace leader = new Namespace("test", "leader");
+        track(leader, ShardKey.parse(BsonDocument.parse("{k: 1, n: 1}")), new UUID(2, 2), B);
+        for (Namespace member : List.of(leader, THINGS)) {
+            BsonDocument membership = BsonDocument.parse("{group: {$oid: '000000000000000000000001'}, fields: 1}")
+                    .append("joined", store.tick());
+            assertThat(changes.edit(member, row -> row.put(ColocationGroup.FIELD, membership)))
+                    .isTrue();
+        }
+        store.commit(List.of(new CatalogStore.Change.Put(
+                "tags", BsonDocument.parse("{_id: 1, ns: 'test.leader', min: {k: 0}, max: {k: 10}, tag: 'EU'}"))));
+
+        assertThatThrownBy(() -> open(0, 10, C)).hasMessageContaining("belongs to zone 'EU'");
+        migrate(0, 10, B);
+        migrate(10, 20, C);
+    }
+
     private void migrate(int min, int max, ShardId to) {
         MovePlan plan = open(min, max, to);
         assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.COMMITTED);
@@ -98,10 +116,14 @@ class MovePlansTest {
     }
 
     private void track(UUID uuid) {
+        track(THINGS, KEY, uuid, A);
+    }
+
+    private void track(Namespace namespace, ShardKey key, UUID uuid, ShardId shard) {
         CollectionRow row =
-                CollectionRow.create(THINGS, uuid, KEY, false, new Generation(ids.objectId(), store.tick()), 0);
+                CollectionRow.create(namespace, uuid, key, false, new Generation(ids.objectId(), store.tick()), 0);
         ChunkRow chunk = ChunkRow.first(
-                ids.objectId(), uuid, KEY, KEY.bounds().min(), KEY.bounds().max(), A, 1L << 32, store.tick());
+                ids.objectId(), uuid, key, key.bounds().min(), key.bounds().max(), shard, 1L << 32, store.tick());
         changes.track(row, List.of(chunk), new BsonDocument());
     }
 }

@@ -15,7 +15,6 @@ import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.catalog.MovePlans;
-import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.MigrationRunner;
 import io.ostraka.sharding.lock.LockRequest;
@@ -80,17 +79,6 @@ public final class Colocation {
             throw ErrorCode.BAD_VALUE.because(
                     "The range from %s to %s is inside one colocated value of '%s', which moves only as a whole",
                     min, max, namespace);
-        }
-        KeyRange range = new KeyRange(key.bounds().encode(low), key.bounds().encode(high));
-        if (services.catalog()
-                .chunk(group.leader().namespace(), range.min())
-                .filter(chunk -> !chunk.shard().equals(to))
-                .isPresent()) {
-            ZoneGuard.check(
-                    services.catalog(),
-                    group.leader(),
-                    range,
-                    services.catalog().shard(to));
         }
         moves.move(group.leader().namespace(), low, high, to, waitForDelete, operation);
         align(namespace, waitForDelete, operation);

@@ -103,8 +103,8 @@ record ColocationOption(Optional<Namespace> target, OptionalInt fields) {
         }
     }
 
-    /** Records the membership of a sharded collection. The caller excludes other changes of groups and zones. */
-    void store(ConfigServices services, Zones zones, CollectionRow collection) {
+    /** Records a sharded collection's membership, and returns whether it has joined. The caller excludes other changes of groups and zones. */
+    boolean store(ConfigServices services, Zones zones, CollectionRow collection) {
         ColocationGroup group = resolve(services, zones, collection.namespace(), collection.key())
                 .orElse(null);
         if (group == null) {
@@ -128,6 +128,8 @@ record ColocationOption(Optional<Namespace> target, OptionalInt fields) {
                     stored.put(ColocationGroup.FIELD, membership.clone().append("joined", joined));
                 });
             }
+            return true;
         }
+        return false;
     }
 }

@@ -240,10 +240,11 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
         }
         request.colocation.ifPresent(option -> {
             CollectionRow sharded = services.lookup().sharded(request.namespace, operation);
-            var _ = services.withShardsLocked(operation, () -> {
-                option.store(services, zones, sharded);
-                return true;
-            });
+            if (services.withShardsLocked(operation, () -> option.store(services, zones, sharded))) {
+                services.locks()
+                        .acquire(LockRequest.joinGroup(request.namespace), operation)
+                        .close();
+            }
             colocation.align(request.namespace, false, operation);
         });
         return reply;

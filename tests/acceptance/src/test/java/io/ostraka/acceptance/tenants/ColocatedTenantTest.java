@@ -1,0 +1,50 @@
+package io.ostraka.acceptance.tenants;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import com.mongodb.client.MongoClient;
+import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.server.embedded.EmbeddedCluster;
+import java.time.Duration;
+import org.bson.Document;
+import org.junit.jupiter.api.Test;
+import org.junit.jupiter.api.Timeout;
+
+/** Until a new collection has joined its group, it has no zones, so the balancer moves its chunk off a dedicated shard. */
+@Timeout(120)
+class ColocatedTenantTest {
+    @Test
+    void noMigrationTakesATenantOffItsShardAfterTheCollectionHasJoined() {
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
+                        .withShards(2)
+                        .withBalancerIdle(Duration.ofMillis(1))
+                        .withOrphanDelay(Duration.ZERO));
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{enableSharding: 'saas', primaryShard: 'shard0'}");
+            admin.run("{configureTenants: 'saas', field: 'tenant'}");
+            admin.run("{shardCollection: 'saas.orders', key: {tenant: 1, _id: 1}}");
+            admin.run("{moveTenant: 'saas', tenant: 't1', toShard: 'shard1'}");
+            Awaiting.await(() -> shardOfTenant(admin, "saas.orders").equals("shard1"));
+
+            for (int i = 0; i < 4; i++) {
+                String follower = "saas.follower" + i;
+                admin.run("{shardCollection: '" + follower + "', key: {tenant: 1}, colocateWith: 'saas.orders'}");
+
+                assertThat(admin.config("movePlans").find(new Document("ns", follower).append("to", "shard0")))
+                        .isEmpty();
+                assertThat(shardOfTenant(admin, follower)).isEqualTo("shard1");
+            }
+        }
+    }
+
+    private static String shardOfTenant(Admin admin, String namespace) {
+        Document chunk = admin.config("chunks")
+                .find(new Document("uuid", admin.row(namespace).get("uuid")).append("min.tenant", "t1"))
+                .first();
+        return chunk == null ? "" : chunk.getString("shard");
+    }
+}
