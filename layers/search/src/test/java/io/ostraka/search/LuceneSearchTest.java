@@ -84,6 +84,7 @@ class LuceneSearchTest {
                 member.taskRunner(),
                 Clock.SYSTEM);
         search = new LuceneSearch(parts);
+        member.snapshots().useSearch(search);
     }
 
     @AfterEach
@@ -148,7 +149,10 @@ class LuceneSearchTest {
 
     private void insert(int bytes) {
         RawDocument document = RawDocument.of(new BsonDocument("text", new BsonString(" ".repeat(bytes))));
-        var _ = member.inserter().insert(NAMESPACE, List.of(document), true, operation());
+        assertThat(member.inserter()
+                        .insert(NAMESPACE, List.of(document), true, operation())
+                        .errors())
+                .isEmpty();
     }
 
     private SearchIndexSpec define(int version) {

@@ -324,9 +324,13 @@ class RaftGroupTest extends RaftFixture {
         };
         full.reopen();
         until(() -> transfers.size() > 1);
+        // Gives the next leader's checkpoint another index.
+        write(leader, "later");
+        until(() -> other.state.texts().size() == 12);
+        assertThat(full.state.texts()).isEmpty();
 
         leader.stop();
-        until(() -> full.state.texts().size() == 11);
+        until(() -> full.state.texts().size() == 12);
     }
 
     @Test
