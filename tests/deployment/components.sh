@@ -44,7 +44,7 @@ cd "$directory"
 case $1 in
   python)
     debian iproute2 openssl
-    python3 -m pip install --quiet --target . pymongo==4.15.3 ;;
+    python3 -m pip install --quiet --target . pymongo==4.21.0 ;;
   disk)
     debian e2fsprogs libfuse3-3 mount xfsprogs
     python3 -m pip install --quiet --target . mfusepy==3.1.1 ;;
