@@ -99,8 +99,8 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
         BsonDocument last = translate(min, key);
         List.copyOf(last.keySet()).stream().skip(fields).forEach(field -> last.put(field, new BsonMaxKey()));
         return catalog.chunk(leader().namespace(), key.bounds().encode(last))
-                .filter(chunk -> chunk.shard().equals(shard)
-                        && Arrays.compareUnsigned(end, chunk.range().max()) <= 0)
+                .filter(chunk -> chunk.shard().equals(shard))
+                .filter(chunk -> Arrays.compareUnsigned(end, key.bounds().encode(translate(chunk.max(), key))) <= 0)
                 .isPresent();
     }
 

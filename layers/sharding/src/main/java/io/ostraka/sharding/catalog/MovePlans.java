@@ -146,10 +146,7 @@ public final class MovePlans {
             boolean waitForDelete,
             Function<MovePlan, LockTable.Ticket> acquire) {
         CollectionRow collection = catalog.require(namespace).row();
-        // A group's members must be able to gather on one shard before they can move into their zone.
-        boolean gathers = ColocationGroup.of(catalog, namespace)
-                .filter(group -> group.isOnShard(catalog, min, max, to))
-                .isPresent();
+        boolean gathers = gathers(namespace, min, max, to);
         UUID id = catalog.ids().uuid();
         Supplier<MovePlan> current = () -> new MovePlan(
                 id,
@@ -179,6 +176,16 @@ public final class MovePlans {
             }
             ticket.close();
         }
+    }
+
+    /**
+     * Whether a migration brings a group's members together, which they must be before they can move into their zone.
+     * This can lock the leader, so the caller must not have locked the member.
+     */
+    private boolean gathers(Namespace namespace, BsonDocument min, BsonDocument max, ShardId to) {
+        return ColocationGroup.of(catalog, namespace)
+                .filter(group -> group.isOnShard(catalog, min, max, to))
+                .isPresent();
     }
 
     /** Validates a migration, and returns the shard that owns its range. */
@@ -242,13 +249,15 @@ public final class MovePlans {
     }
 
     /**
-     * Transfers the range of an open plan to the recipient, or aborts the plan if the collection or its chunks no longer match it.
+     * Transfers the range of an open plan to the recipient, or aborts the plan if the collection, its chunks or its zones no longer match it.
      * Throws NoSuchKey for a finished or unknown plan.
      *
      * @return the stored decision, which may be an earlier one
      */
     public Decision commit(UUID id, BsonDocument details) {
         MovePlan stored = require(id);
+        boolean gathers = stored.decision() == Decision.OPEN
+                && gathers(stored.namespace(), stored.min(), stored.max(), stored.to());
         return catalog.locked(stored.namespace(), () -> {
             MovePlan plan = require(id);
             if (plan.decision() != Decision.OPEN) {
@@ -258,9 +267,17 @@ public final class MovePlans {
             if (placement.isEmpty() || !placement.get().generation().equals(plan.generation())) {
                 return abort(plan, "the collection was recreated or dropped");
             }
-            List<ChunkRow> rows = placement.get().in(range(placement.get().row().key(), plan.min(), plan.max()));
+            KeyRange range = range(placement.get().row().key(), plan.min(), plan.max());
+            List<ChunkRow> rows = placement.get().in(range);
             if (rows.stream().anyMatch(row -> !row.shard().equals(plan.from()))) {
                 return abort(plan, "the donor does not own the whole range any more");
+            }
+            try {
+                if (!gathers) {
+                    ZoneGuard.check(catalog, placement.get().row(), range, catalog.shard(plan.to()));
+                }
+            } catch (CommandException refused) {
+                return abort(plan, String.valueOf(refused.getMessage()));
             }
             commit(plan, placement.get(), rows, details);
             return Decision.COMMITTED;

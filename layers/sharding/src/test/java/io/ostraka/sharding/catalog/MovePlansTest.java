@@ -68,6 +68,18 @@ class MovePlansTest {
     }
 
     @Test
+    void aPlanAbortsIfANewZoneExcludesItsRecipient() {
+        MovePlan plan = open(0, 10, B);
+        store.commit(List.of(new CatalogStore.Change.Put(
+                "tags", BsonDocument.parse("{_id: 1, ns: 'test.things', min: {k: 5}, max: {k: 6}, tag: 'EU'}"))));
+
+        assertThat(plans.commit(plan.id(), new BsonDocument())).isEqualTo(Decision.ABORTED);
+
+        assertThat(plans.reason(plan.id()).orElseThrow()).contains("belongs to zone 'EU'");
+        assertThat(catalog.table(THINGS).orElseThrow().shards()).containsExactly(A);
+    }
+
+    @Test
     void aRangeOfTwoShardsCannotMigrate() {
         migrate(5, 10, C);
 
