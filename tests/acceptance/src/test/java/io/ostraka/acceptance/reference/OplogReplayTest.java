@@ -138,7 +138,10 @@ class OplogReplayTest {
         return Stream.of("missing \"expireAfterSeconds\"", "{prepareUnique true}")
                         .anyMatch(error::contains)
                 || (direction.endsWith("MongoDB")
-                        && Stream.of("'convertToCapped'", "time-series collection: timeseries")
+                        && Stream.of(
+                                        "'convertToCapped'",
+                                        "time-series collection: timeseries",
+                                        "'uuid' is not a valid collection option. Options: { viewOn")
                                 .anyMatch(error::contains));
     }
 
