@@ -70,6 +70,10 @@ class DiagnosticTypesTest {
                     types(servers.mongodb(true), "routed"),
                     types(cluster.connectionString(), "routed"),
                     differences);
+            try (Server router = new Server(cluster.connectionString(), "admin")) {
+                assertThat(router.run("{setClusterParameter: {directShardAccess: {reject: false}}}"))
+                        .doesNotContainKey("errmsg");
+            }
             compare(
                     "member ",
                     types(servers.mongodb(false), "direct"),

@@ -42,15 +42,18 @@ final class SelectedWriteFamily implements Family {
         return Updates.intentional(difference);
     }
 
-    /** Through mongos, a {@code findAndModify} that matches nothing is not validated. On a replica set it is. */
+    /** MongoDB's wildcard index misses matches. Its mongos does not validate a {@code findAndModify} that matches nothing. */
     @Override
     public Optional<Equivalent> equivalent(Case input) {
+        Case plain = new Case(List.of(), input.data(), input.commands(), Set.of(Case.Trait.WRITES));
+        if (input.setup().toString().contains("$**")) {
+            return Optional.of(new Equivalent("Wildcard indexes", plain));
+        }
         if (!input.has(Case.Trait.SHARDED)
                 || !input.commands().getFirst().getFirstKey().equalsIgnoreCase("findAndModify")) {
             return Optional.empty();
         }
-        Case unsharded = new Case(List.of(), input.data(), input.commands(), Set.of(Case.Trait.WRITES));
-        return Optional.of(new Equivalent("Invalid writes that match nothing", unsharded));
+        return Optional.of(new Equivalent("Invalid writes that match nothing", plain));
     }
 
     /** For a remove that matches nothing, mongos adds {@code updatedExisting} on some routes and not on others. */
