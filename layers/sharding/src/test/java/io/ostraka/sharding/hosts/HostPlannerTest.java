@@ -12,6 +12,7 @@ import java.util.Random;
 import java.util.Set;
 import java.util.stream.IntStream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
@@ -196,8 +197,14 @@ class HostPlannerTest {
         assertThat(voters()).containsExactly(3);
     }
 
+    @Test
+    @Tag("long")
+    void placementOfAHundredHostsIsSafeAndSettles() {
+        placementIsSafeUnderFaultsAndThenSettles(9, 100);
+    }
+
     @ParameterizedTest(name = "seed {0}, {1} hosts")
-    @CsvSource({"1,4", "2,4", "3,5", "4,6", "5,7", "6,9", "7,12", "8,20", "9,100"})
+    @CsvSource({"1,4", "2,4", "3,5", "4,6", "5,7", "6,9", "7,12", "8,20"})
     void placementIsSafeUnderFaultsAndThenSettles(long seed, int size) {
         Random random = new Random(seed);
         List<Machine> machines = new ArrayList<>();

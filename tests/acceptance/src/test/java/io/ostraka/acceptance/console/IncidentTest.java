@@ -24,6 +24,7 @@ import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Stages incidents, and runs the printed commands in mongosh. */
@@ -84,6 +85,7 @@ class IncidentTest {
     }
 
     @Test
+    @Tag("long")
     void forgottenTransactionsAreNamedAndEnded() throws Exception {
         MongoCollection<Document> accounts = fill("accounts", 10);
         MongoCollection<Document> orders = fill("orders", 10);
@@ -183,6 +185,7 @@ class IncidentTest {
     }
 
     @Test
+    @Tag("long")
     void scansAreRejectedOnlyForTheApplicationThatOverloads() throws Exception {
         MongoCollection<Document> events = fill("events", 500);
         try (Incidents incidents = new Incidents(uri)) {

@@ -230,6 +230,7 @@ class ClusterTest {
     }
 
     @Test
+    @Tag("long")
     void predictionsMatchARealCluster() {
         assertVerified(LabRun.of(
                         "--recipe",

@@ -31,6 +31,7 @@ import java.util.TreeMap;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 
@@ -132,6 +133,7 @@ class IndexAdviceTest {
     }
 
     @Test
+    @Tag("long")
     void nineInTenSuggestionsCutTheWorkTenfold(@TempDir Path directory) {
         Random random = new Random(Seeds.fixed(1));
         int queries = Integer.getInteger("advice.queries", 60);
