@@ -33,7 +33,7 @@ class AgingTest {
     /** By then, the expiry of events, names and cached routing tables has set in. */
     private static final int WARM_UP_DAYS = 4;
 
-    private static final int DAYS = Integer.getInteger("aging.days", TestSize.of(10, Integer.MAX_VALUE));
+    private static final int DAYS = Integer.getInteger("aging.days", TestSize.of(14, Integer.MAX_VALUE));
     private static final Duration TIME_LIMIT = Duration.ofMinutes(DAYS == Integer.MAX_VALUE ? 10 : 24 * 60);
 
     /** The quantities that may grow, as regular expressions, and how far. */
