@@ -31,7 +31,6 @@ import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
 import java.util.stream.Stream;
@@ -93,7 +92,7 @@ public final class HostService {
                 List<ManagedSet> sets = registry.recentState().sets();
                 sets.stream()
                         .filter(set -> set.state() == ManagedSet.State.READY && adding.add(set.name()))
-                        .forEach(set -> term.task("add-shard").interruptible().execute(() -> addShard(set, operation)));
+                        .forEach(set -> term.task("add-shard").interruptible().once(step -> addShard(set, step)));
                 boolean busy = sets.isEmpty()
                         || sets.stream()
                                 .anyMatch(set ->
@@ -147,11 +146,10 @@ public final class HostService {
             rejections.remove(set.name());
         } catch (CommandException e) {
             rejections.put(set.name(), String.valueOf(e.getMessage()));
-        } finally {
-            // The pause spaces the retries, and lets the planner see a new shard.
-            var _ = operation.waitFor(new CompletableFuture<>(), INTERVAL.toNanos());
-            adding.remove(set.name());
         }
+        // The pause spaces the retries, and lets the planner see a new shard.
+        operation.sleep(INTERVAL);
+        adding.remove(set.name());
     }
 
     public List<Command<?>> commands() {
