@@ -26,7 +26,7 @@ check() {
   # shellcheck disable=SC2086
   "$JAVA_HOME/bin/javac" $jvm -J-XX:TieredStopAtLevel=1 -J-XX:ReservedCodeCacheSize=240m -J-XX:+UseSerialGC -J-Xms1g -encoding UTF-8 -Xmaxwarns 1000 -proc:none \
     -XDcompilePolicy=simple -XDaddTypeAnnotationsToSymbol=true --should-stop=ifError=FLOW -processorpath "$tools" \
-    "$2" -cp "$classpath" -d "$out/$1" "@$out/$1.txt" 2>&1 | tee "$out/$1.log"
+    "${@:2}" -cp "$classpath" -d "$out/$1" "@$out/$1.txt" 2>&1 | tee "$out/$1.log"
   # -Werror would stop at the first finding.
   ! grep -q "warning:" "$out/$1.log"
 }
@@ -41,8 +41,10 @@ if command -v node >/dev/null && [ -f tests/acceptance/node_modules/.stamp ]; th
 else
   echo "[WARNING] JavaScript and Python were not checked. With Node.js 26 or newer, ./ostraka test installs their linters."
 fi
-check main "$strict -Xep:RequireExplicitNullMarking:WARN"
+# Only forbidden-apis needs class files.
+no_classes=--should-stop=ifNoError=FLOW
+check main "$strict -Xep:RequireExplicitNullMarking:WARN" "$no_classes"
 check test "$strict -Xep:NullAway:OFF"
-check legacy "$baseline"
+check legacy "$baseline" "$no_classes"
 "$JAVA_HOME/bin/java" -cp "$tools" de.thetaphi.forbiddenapis.cli.CliMain -d "$out/test" -c "$classpath" \
   -b jdk-unsafe-25 -f build-support/lint/forbidden-in-tests.txt

@@ -52,6 +52,7 @@ class ShellHelpersTest {
     }
 
     @Test
+    @Tag("long")
     void everyHelperRuns(@TempDir Path folder) throws IOException {
         Clients.assumePresent();
         try (ClusterByHand cluster = new ClusterByHand(folder, 1)) {

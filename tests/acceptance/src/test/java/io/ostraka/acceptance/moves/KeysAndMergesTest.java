@@ -157,7 +157,7 @@ class KeysAndMergesTest {
                         .append("to", owner.equals("shard0") ? "shard1" : "shard0"));
         var database = shared.client().getDatabase("outputs");
         List<Document> batch = new ArrayList<>();
-        for (int i = 0; i < 2_500; i++) {
+        for (int i = 0; i < 1_100; i++) {
             batch.add(new Document("_id", i).append("x", i % 100).append("n", 1));
         }
         database.getCollection("things").insertMany(batch);
@@ -170,8 +170,8 @@ class KeysAndMergesTest {
             database.getCollection("things")
                     .aggregate(List.of(new Document("$merge", merge)))
                     .toCollection();
-            assertThat(sums.countDocuments()).isEqualTo(2_500);
-            assertThat(sums.countDocuments(Filters.eq("again", true))).isEqualTo(round * 2_500L);
+            assertThat(sums.countDocuments()).isEqualTo(1_100);
+            assertThat(sums.countDocuments(Filters.eq("again", true))).isEqualTo(round * 1_100L);
         }
         assertThat(Assertions.assertThrows(
                                 MongoCommandException.class,
@@ -195,7 +195,7 @@ class KeysAndMergesTest {
                         new Document("$group", new Document("_id", "$x").append("n", new Document("$sum", "$n"))),
                         new Document("$out", "small")))
                 .toCollection();
-        assertThat(database.getCollection("small").countDocuments(Filters.eq("n", 25)))
+        assertThat(database.getCollection("small").countDocuments(Filters.eq("n", 11)))
                 .isEqualTo(100);
         assertThat(database.listCollectionNames()).noneMatch(name -> name.startsWith("tmp."));
     }

@@ -106,11 +106,11 @@ class SimulationTest {
     }
 
     @Test
-    @Tag("scaled")
+    @Tag("long")
     void aSeedReplaysExactly() {
         runsPerWorld = SLOW_RUNS;
         shards = 3;
-        for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.of(1, 3, 20)); seed++) {
+        for (long seed = 1; seed <= Integer.getInteger("simulation.worlds", TestSize.ofLong(3, 20)); seed++) {
             Life life = List.<Life>of(this::change, this::transact, this::write).get((int) seed % 3);
             live(seed, Mutant.NONE, life);
             long first = steps.getAndSet(0);
@@ -232,7 +232,7 @@ class SimulationTest {
                 "RESHARDING_OMITS_LATER_TXN_NUMBERS",
                 "MIGRATION_SKIPS_CHANGED_SESSIONS"
             })
-    @Tag("scaled")
+    @Tag("long")
     void aMutantIsFound(Mutant mutant) throws IOException {
         Optional<AssertionError> failure = firstFailure(WORLDS_OF_A_MUTANT, mutant, this::write);
         System.out.println(mutant + ": " + lives + " lives, then " + failure.map(Throwable::getMessage));

@@ -74,6 +74,10 @@ public final class Clients {
             builder.environment().put("NODE_PATH", modules().toString());
             builder.environment()
                     .put(
+                            "NODE_COMPILE_CACHE",
+                            Path.of("target", "node-cache").toAbsolutePath().toString());
+            builder.environment()
+                    .put(
                             "HOME",
                             Files.createDirectories(Path.of("target", "home" + Integer.getInteger("ostraka.fork", 0)))
                                     .toAbsolutePath()

@@ -296,6 +296,7 @@ class SecuredProcessesTest {
     }
 
     @Test
+    @Tag("long")
     void theTlsServerNameSelectsAHorizon() throws Exception {
         start("mongod", 0, " --replSet rs" + authority.flags("requireTLS", certificate));
         String config = "{_id: 'rs', members: [{_id: 0, host: '" + host(0) + "', horizons: {outside: 'NAME:30001'}}]}";

@@ -42,6 +42,7 @@ class GeneratedAdviceTest {
     @TempDir
     Path directory;
 
+    @Tag("long")
     @Test
     void recommendsWellForOneApplication() throws IOException {
         assertThat(misses(1)).isEmpty();
