@@ -9,9 +9,11 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
+import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,6 +24,26 @@ final class ReleaseLibraries {
     private static final Pattern DEPENDENCY = Pattern.compile("<dependency>\\s*<groupId>([^<]+)</groupId>\\s*"
             + "<artifactId>([^<]+)</artifactId>\\s*<version>([^<]+)</version>(?!\\s*<scope>(test|provided))");
 
+    /** The parent pins the version of the plugin. */
+    private static final String POM = """
+            <project>
+              <modelVersion>4.0.0</modelVersion>
+              <parent>
+                <groupId>io.ostraka</groupId><artifactId>ostraka</artifactId><version>${revision}</version>
+                <relativePath>../../..</relativePath>
+              </parent>
+              <artifactId>release-libraries</artifactId>
+              <dependencies>DEPENDENCIES</dependencies>
+            </project>
+            """;
+
+    private static final String POM_DEPENDENCY = """
+            <dependency>
+              <groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>
+              <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
+            </dependency>
+            """;
+
     private record Artifact(String group, String name, String version) {}
 
     private ReleaseLibraries() {}
@@ -30,16 +52,21 @@ final class ReleaseLibraries {
     static String of(Path sources) throws IOException {
         Map<String, Artifact> declared = declared(sources);
         List<String> libraries = new ArrayList<>();
+        Map<Path, Artifact> replacements = new HashMap<>();
         for (String entry : ChildProcess.classPath().split(":", -1)) {
             Path jar = Path.of(entry);
             if (entry.endsWith(".jar") && !jar.getFileName().toString().startsWith("ostraka-")) {
                 // Maven's local repository has the layout NAME/VERSION/NAME-VERSION.jar.
                 Path versions = jar.getParent().getParent();
                 Artifact artifact = declared.get(String.valueOf(versions.getFileName()));
-                boolean same = artifact == null || jar.getParent().endsWith(artifact.version);
-                libraries.add(same ? entry : resolve(artifact, versions).toString());
+                if (artifact != null && !jar.getParent().endsWith(artifact.version)) {
+                    jar = jar(artifact, versions);
+                    replacements.put(jar, artifact);
+                }
+                libraries.add(jar.toString());
             }
         }
+        download(replacements);
         return String.join(":", libraries);
     }
 
@@ -50,9 +77,10 @@ final class ReleaseLibraries {
                 .map(Path::of)
                 .findFirst()
                 .orElseThrow();
-        return resolve(
-                new Artifact("org.mongodb", name, version),
-                current.getParent().getParent().resolveSibling(name));
+        Artifact artifact = new Artifact("org.mongodb", name, version);
+        Path jar = jar(artifact, current.getParent().getParent().resolveSibling(name));
+        download(Map.of(jar, artifact));
+        return jar;
     }
 
     private static Map<String, Artifact> declared(Path sources) throws IOException {
@@ -78,15 +106,27 @@ final class ReleaseLibraries {
                 && !file.toString().matches("(tools|tests|examples|acceptance|bench|ecosystem|lab|backup|junit)/.*");
     }
 
-    private static Path resolve(Artifact artifact, Path versions) throws IOException {
-        Path jar = versions.resolve(artifact.version, artifact.name + "-" + artifact.version + ".jar");
-        if (!Files.exists(jar)) {
-            Release.shell(
-                            "cd ../..; \"$(bash build-support/maven.sh)\" -B -q -N dependency:get -Dtransitive=false -Dartifact=\"$1\"",
-                            String.join(":", artifact.group, artifact.name, artifact.version))
-                    .check();
+    private static Path jar(Artifact artifact, Path versions) {
+        return versions.resolve(artifact.version, artifact.name + "-" + artifact.version + ".jar");
+    }
+
+    /** Downloads the missing jars in one run of Maven, because each start of Maven takes seconds. */
+    private static void download(Map<Path, Artifact> jars) throws IOException {
+        String dependencies = jars.entrySet().stream()
+                .filter(jar -> !Files.exists(jar.getKey()))
+                .map(Map.Entry::getValue)
+                .map(artifact ->
+                        String.format(Locale.ROOT, POM_DEPENDENCY, artifact.group, artifact.name, artifact.version))
+                .collect(Collectors.joining());
+        if (dependencies.isEmpty()) {
+            return;
         }
-        assertThat(jar).exists();
-        return jar;
+        Path pom = Files.createTempFile(Path.of("target"), "libraries", ".xml").toAbsolutePath();
+        Files.writeString(pom, POM.replace("DEPENDENCIES", dependencies));
+        Release.shell(
+                        "cd ../..; \"$(bash build-support/maven.sh)\" -B -q -Dquick -f \"$1\" dependency:resolve",
+                        pom.toString())
+                .check();
+        assertThat(jars.keySet()).allMatch(Files::exists, "exists");
     }
 }
