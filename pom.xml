@@ -88,7 +88,7 @@
     <checks.all>false</checks.all>
     <!-- The coverage profile puts JaCoCo's agent here. -->
     <test.agent></test.agent>
-    <test.memory>-Xms1g -Xmx1g</test.memory>
+    <test.memory>-Xmx1g</test.memory>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <test.jit>1</test.jit>
     <test.opens></test.opens>
