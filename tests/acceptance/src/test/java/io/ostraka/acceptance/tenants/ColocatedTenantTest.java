@@ -18,10 +18,7 @@ import org.junit.jupiter.api.Timeout;
 class ColocatedTenantTest {
     @Test
     void noMigrationTakesATenantOffItsShardAfterTheCollectionHasJoined() {
-        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
-                        .withShards(2)
-                        .withBalancerIdle(Duration.ofMillis(1))
-                        .withOrphanDelay(Duration.ZERO));
+        try (EmbeddedCluster cluster = start();
                 MongoClient client = MongoClients.create(cluster.connectionString())) {
             Admin admin = new Admin(client);
             admin.run("{enableSharding: 'saas', primaryShard: 'shard0'}");
@@ -39,6 +36,33 @@ class ColocatedTenantTest {
                 assertThat(shardOfTenant(admin, follower)).isEqualTo("shard1");
             }
         }
+    }
+
+    @Test
+    void aCollectionJoinsWhileItsLeaderMovesIntoAZone() {
+        try (EmbeddedCluster cluster = start();
+                MongoClient client = MongoClients.create(cluster.connectionString())) {
+            Admin admin = new Admin(client);
+            admin.run("{addShardToZone: 'shard1', zone: 'US'}");
+            for (int i = 0; i < 4; i++) {
+                String database = "saas" + i;
+                admin.run("{enableSharding: 'DB', primaryShard: 'shard0'}".replace("DB", database));
+                admin.run("{configureTenants: 'DB', field: 'tenant'}".replace("DB", database));
+                admin.run("{shardCollection: 'DB.orders', key: {tenant: 1}}".replace("DB", database));
+                admin.run("{moveTenant: 'DB', tenant: 't1', toZone: 'US'}".replace("DB", database));
+                admin.run("{shardCollection: 'DB.lines', key: {tenant: 1}, colocateWith: 'DB.orders'}"
+                        .replace("DB", database));
+
+                Awaiting.await(() -> shardOfTenant(admin, database + ".lines").equals("shard1"));
+            }
+        }
+    }
+
+    private static EmbeddedCluster start() {
+        return EmbeddedCluster.start(ClusterSettings.DEFAULT
+                .withShards(2)
+                .withBalancerIdle(Duration.ofMillis(1))
+                .withOrphanDelay(Duration.ZERO));
     }
 
     private static String shardOfTenant(Admin admin, String namespace) {

@@ -96,8 +96,29 @@ public final class Colocation {
             if (next == null) {
                 return;
             }
-            moves.move(next.namespace(), next.min(), next.max(), next.shard(), waitForDelete, operation);
+            try {
+                moves.move(next.namespace(), next.min(), next.max(), next.shard(), waitForDelete, operation);
+            } catch (CommandException e) {
+                // Once the leader has moved into its zone, a member may no longer go to the leader's previous shard.
+                if (!hasLeaderLeft(next)) {
+                    throw e;
+                }
+                operation.checkAlive();
+            }
         }
+    }
+
+    private boolean hasLeaderLeft(ColocationGroup.Placement range) {
+        return ColocationGroup.of(services.catalog(), range.namespace())
+                .flatMap(group ->
+                        leaderTable(services.catalog(), group).map(table -> ownerOf(group, table, range.min())))
+                .filter(shard -> !shard.equals(range.shard()))
+                .isPresent();
+    }
+
+    /** Returns the shard that the leader's table gives a member's bound. */
+    private static ShardId ownerOf(ColocationGroup group, RoutingTable table, BsonDocument bound) {
+        return table.ownerOf(table.key().bounds().encode(group.translate(bound, table.key())));
     }
 
     /** Starts the migrations between available shards for the members that are behind. Returns them by donor. */
@@ -218,10 +239,9 @@ public final class Colocation {
     /** Returns the chunks that are not on the shard of their lower bound, the leader's first. */
     private static Stream<ColocationGroup.Placement> misplaced(
             ClusterCatalog catalog, ColocationGroup group, RoutingTable wanted) {
-        ShardKey key = wanted.key();
         return group.members().stream()
                 .flatMap(member -> catalog.chunks(member.namespace()).stream().flatMap(chunk -> {
-                    ShardId shard = wanted.ownerOf(key.bounds().encode(group.translate(chunk.min(), key)));
+                    ShardId shard = ownerOf(group, wanted, chunk.min());
                     return shard.equals(chunk.shard())
                             ? Stream.empty()
                             : Stream.of(
