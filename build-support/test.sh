@@ -143,7 +143,7 @@ maven() {
 }
 
 log=$(mktemp)
-trap 'rm -f "$log" "$log.lint"' EXIT
+trap 'rm -f "$log" "$log.lint" "$log.format"' EXIT
 if [ "$lint" = true ]; then
   # The linter needs all classes. Compiling them first lets it use the core that the chain of module tests leaves idle.
   maven -Dquick test-compile "${arguments[@]}" || exit
@@ -159,6 +159,11 @@ rm -f tests/acceptance/target-npm.log
 if [ "$lint" = true ]; then
   nice bash build-support/lint/check.sh > "$log.lint" 2>&1 &
   linter=$!
+  # Between the tests, the format check would delay each module that waits for another one.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC $huge_pages ${MAVEN_OPTS:-}" \
+    nice "$OSTRAKA_MAVEN" -B -q --fail-at-end spotless:check > "$log.format" 2>&1 &
+  formatter=$!
+  arguments+=(-Dspotless.check.skip)
   # Incremental compilation would take each new jar for a changed dependency, and compile everything again.
   arguments+=(-Dmaven.compiler.useIncrementalCompilation=false)
 fi
@@ -169,7 +174,8 @@ for ((run = 1; run <= repeat && status == 0; run++)); do
   status=${PIPESTATUS[0]}
   if [ "$lint" = true ] && [ "$run" = 1 ]; then
     wait "$linter" || lint=failed
-    cat "$log.lint"
+    wait "$formatter" || lint=failed
+    cat "$log.lint" "$log.format"
   fi
   bash build-support/test-summary.sh "$log" "$SECONDS" "$allow_skipped" "$properties" || status=1
   if [ "$status" = 0 ] && [ -n "$name" ] && ! grep -q 'Tests run: .* Time elapsed: ' "$log"; then

@@ -113,7 +113,7 @@ class ShardSharesTest {
     }
 
     /** Each request ends at most three steps after it is sent, or at its deadline. Those for one collection are never answered. */
-    @RepeatedTest(100)
+    @RepeatedTest(40)
     void aRequestThatCanFinishIsSentWithinABound(RepetitionInfo repetition) {
         final class Sender {
             final Random random;

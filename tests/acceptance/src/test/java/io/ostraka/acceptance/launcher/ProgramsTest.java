@@ -53,6 +53,7 @@ class ProgramsTest {
     }
 
     @Test
+    @Tag("long")
     void separateProcessesMakeACluster() throws IOException {
         List<ChildProcess> all = new ArrayList<>();
         try {

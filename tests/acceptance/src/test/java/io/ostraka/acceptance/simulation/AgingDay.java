@@ -25,7 +25,7 @@ final class AgingDay {
     static final int SHARDS = 3;
 
     private static final int EVENTS = 900;
-    private static final String EVENT_TEXT = "x".repeat(4_000);
+    private static final String EVENT_TEXT = "0".repeat(4_000);
     private static final int JOBS = 400;
     private static final int TENANTS = 4;
 

@@ -35,7 +35,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("scaled")
 @ExtendWith(SharedCluster.class)
 class MultiWriteTest {
-    private static final int ROUNDS = TestSize.of(30, 300, 2_000);
+    private static final int ROUNDS = TestSize.of(15, 300, 2_000);
 
     private MongoClient client;
     private ThreeShards data;

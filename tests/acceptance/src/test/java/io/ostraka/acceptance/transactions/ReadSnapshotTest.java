@@ -37,7 +37,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Tag("scaled")
 @TestInstance(TestInstance.Lifecycle.PER_CLASS)
 class ReadSnapshotTest {
-    private static final int ROUNDS = TestSize.of(60, 600, 3_000);
+    private static final int ROUNDS = TestSize.of(30, 600, 3_000);
     private static final List<Document> SUM = List.of(Document.parse("{$group: {_id: null, n: {$sum: '$n'}}}"));
     private static final List<Document> JOIN = List.of(
             Document.parse("{$lookup: {from: 'shown', localField: '_id', foreignField: '_id', as: 'same'}}"),

@@ -9,7 +9,6 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
@@ -37,14 +36,14 @@ final class ReleaseLibraries {
             </project>
             """;
 
-    private static final String POM_DEPENDENCY = """
-            <dependency>
-              <groupId>%s</groupId><artifactId>%s</artifactId><version>%s</version>
-              <exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion></exclusions>
-            </dependency>
-            """;
-
-    private record Artifact(String group, String name, String version) {}
+    private record Artifact(String group, String name, String version) {
+        String dependency() {
+            return "<dependency><groupId>" + group + "</groupId><artifactId>" + name + "</artifactId><version>"
+                    + version
+                    + "</version><exclusions><exclusion><groupId>*</groupId><artifactId>*</artifactId></exclusion>"
+                    + "</exclusions></dependency>";
+        }
+    }
 
     private ReleaseLibraries() {}
 
@@ -114,9 +113,7 @@ final class ReleaseLibraries {
     private static void download(Map<Path, Artifact> jars) throws IOException {
         String dependencies = jars.entrySet().stream()
                 .filter(jar -> !Files.exists(jar.getKey()))
-                .map(Map.Entry::getValue)
-                .map(artifact ->
-                        String.format(Locale.ROOT, POM_DEPENDENCY, artifact.group, artifact.name, artifact.version))
+                .map(jar -> jar.getValue().dependency())
                 .collect(Collectors.joining());
         if (dependencies.isEmpty()) {
             return;
