@@ -2,6 +2,7 @@ package io.ostraka.acceptance.tenants;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.support.Admin;
@@ -9,6 +10,7 @@ import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.time.Duration;
+import java.util.concurrent.CompletableFuture;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -55,6 +57,35 @@ class ColocatedTenantTest {
 
                 Awaiting.await(() -> shardOfTenant(admin, database + ".lines").equals("shard1"));
             }
+        }
+    }
+
+    @Test
+    void aCollectionJoinsWhileItsLeaderSplits() {
+        try (EmbeddedCluster cluster = start();
+                MongoClient client = MongoClients.create(cluster.connectionString());
+                ClientSession session = client.startSession()) {
+            Admin admin = new Admin(client);
+            admin.run("{balancerStop: 1}");
+            admin.run("{addShardToZone: 'shard1', zone: 'US'}");
+            admin.run("{enableSharding: 'saas', primaryShard: 'shard0'}");
+            admin.run("{shardCollection: 'saas.orders', key: {tenant: 1}}");
+            admin.run("{shardCollection: 'saas.lines', key: {tenant: 1}}");
+            admin.run("{moveChunk: 'saas.lines', find: {tenant: 't1'}, to: 'shard1'}");
+            admin.run("{updateZoneKeyRange: 'saas.orders', min: {tenant: 't1'}, max: {tenant: 't2'}, zone: 'US'}");
+
+            // The open transaction delays the migration's commit.
+            session.startTransaction();
+            client.getDatabase("saas").getCollection("lines").insertOne(session, new Document("tenant", "t1"));
+            CompletableFuture<Document> joining = CompletableFuture.supplyAsync(
+                    () -> admin.run("{shardCollection: 'saas.lines', key: {tenant: 1}, colocateWith: 'saas.orders'}"),
+                    Thread::startVirtualThread);
+            Awaiting.await(() -> joining.isDone() || admin.config("movePlans").countDocuments() > 0);
+            admin.run("{split: 'saas.orders', middle: {tenant: 't1'}}");
+            session.commitTransaction();
+
+            assertThat(joining.join()).containsEntry("ok", 1.0);
+            assertThat(shardOfTenant(admin, "saas.lines")).isEqualTo("shard0");
         }
     }
 

@@ -86,39 +86,30 @@ public final class Colocation {
 
     /** Migrates until every member of a collection's group is where the leader's chunks say. */
     public void align(Namespace namespace, boolean waitForDelete, Operation operation) {
-        while (true) {
-            Optional<ColocationGroup> group = ColocationGroup.of(services.catalog(), namespace);
-            group.ifPresent(this::shareSplits);
-            ColocationGroup.Placement next = group.flatMap(found -> leaderTable(services.catalog(), found)
-                            .flatMap(wanted ->
-                                    misplaced(services.catalog(), found, wanted).findFirst()))
-                    .orElse(null);
-            if (next == null) {
-                return;
-            }
+        Optional<ColocationGroup.Placement> next = nextMisplaced(namespace);
+        while (next.isPresent()) {
+            ColocationGroup.Placement range = next.get();
             try {
-                moves.move(next.namespace(), next.min(), next.max(), next.shard(), waitForDelete, operation);
+                moves.move(range.namespace(), range.min(), range.max(), range.shard(), waitForDelete, operation);
             } catch (CommandException e) {
-                // Once the leader has moved into its zone, a member may no longer go to the leader's previous shard.
-                if (!hasLeaderLeft(next)) {
+                // If the leader has split or moved meanwhile, a zone can refuse a migration that is no longer needed.
+                boolean refused = e.code() == ErrorCode.ILLEGAL_OPERATION || e.code() == ErrorCode.OPERATION_FAILED;
+                if (!refused || nextMisplaced(namespace).equals(next)) {
                     throw e;
                 }
-                operation.checkAlive();
             }
+            next = nextMisplaced(namespace);
         }
     }
 
-    private boolean hasLeaderLeft(ColocationGroup.Placement range) {
-        return ColocationGroup.of(services.catalog(), range.namespace())
-                .flatMap(group ->
-                        leaderTable(services.catalog(), group).map(table -> ownerOf(group, table, range.min())))
-                .filter(shard -> !shard.equals(range.shard()))
-                .isPresent();
-    }
-
-    /** Returns the shard that the leader's table gives a member's bound. */
-    private static ShardId ownerOf(ColocationGroup group, RoutingTable table, BsonDocument bound) {
-        return table.ownerOf(table.key().bounds().encode(group.translate(bound, table.key())));
+    /** Shares the splits of a collection's group, and returns the first range that must migrate. */
+    private Optional<ColocationGroup.Placement> nextMisplaced(Namespace namespace) {
+        return ColocationGroup.of(services.catalog(), namespace).flatMap(group -> {
+            shareSplits(group);
+            return leaderTable(services.catalog(), group)
+                    .flatMap(wanted ->
+                            misplaced(services.catalog(), group, wanted).findFirst());
+        });
     }
 
     /** Starts the migrations between available shards for the members that are behind. Returns them by donor. */
@@ -239,9 +230,10 @@ public final class Colocation {
     /** Returns the chunks that are not on the shard of their lower bound, the leader's first. */
     private static Stream<ColocationGroup.Placement> misplaced(
             ClusterCatalog catalog, ColocationGroup group, RoutingTable wanted) {
+        ShardKey key = wanted.key();
         return group.members().stream()
                 .flatMap(member -> catalog.chunks(member.namespace()).stream().flatMap(chunk -> {
-                    ShardId shard = ownerOf(group, wanted, chunk.min());
+                    ShardId shard = wanted.ownerOf(key.bounds().encode(group.translate(chunk.min(), key)));
                     return shard.equals(chunk.shard())
                             ? Stream.empty()
                             : Stream.of(
