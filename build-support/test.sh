@@ -145,8 +145,12 @@ maven() {
 log=$(mktemp)
 trap 'rm -f "$log" "$log.lint" "$log.format"' EXIT
 if [ "$lint" = true ]; then
+  # The format check needs no classes, and uses the time in which modules wait for each other.
+  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC $huge_pages ${MAVEN_OPTS:-}" \
+    nice "$OSTRAKA_MAVEN" -B -q --fail-at-end spotless:check "${arguments[@]}" > "$log.format" 2>&1 &
+  formatter=$!
   # The linter needs all classes. Compiling them first lets it use the core that the chain of module tests leaves idle.
-  maven -Dquick test-compile "${arguments[@]}" || exit
+  maven -Dquick test-compile "${arguments[@]}" || { kill "$formatter" 2>/dev/null; exit 1; }
 fi
 
 if [ "$clients" != 0 ] && ! wait "$clients"; then
@@ -159,10 +163,6 @@ rm -f tests/acceptance/target-npm.log
 if [ "$lint" = true ]; then
   nice bash build-support/lint/check.sh > "$log.lint" 2>&1 &
   linter=$!
-  # Between the tests, the format check would delay each module that waits for another one.
-  MAVEN_OPTS="-XX:TieredStopAtLevel=1 -XX:ReservedCodeCacheSize=240m -XX:+UseSerialGC $huge_pages ${MAVEN_OPTS:-}" \
-    nice "$OSTRAKA_MAVEN" -B -q --fail-at-end spotless:check > "$log.format" 2>&1 &
-  formatter=$!
   arguments+=(-Dspotless.check.skip)
   # Incremental compilation would take each new jar for a changed dependency, and compile everything again.
   arguments+=(-Dmaven.compiler.useIncrementalCompilation=false)
@@ -188,7 +188,7 @@ for ((run = 1; run <= repeat && status == 0; run++)); do
 done
 
 case $lint in
-  failed) echo "The linter failed or could not run: see its output above the times." ;;
+  failed) echo "The linter or the format check failed: see its output above the times." ;;
   false) echo "Code checks were skipped. \"./ostraka test\" without arguments runs them all." ;;
 esac
 [ ! -f target/coverage/index.html ] || [ "$coverage" = false ] || echo "Coverage: target/coverage/index.html"

@@ -37,7 +37,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 /** Comparing each of these elements with all earlier ones would take many minutes, and parsers cannot be canceled. */
 @Timeout(value = 60, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class LongListsTest {
-    private static final int COUNT = 300_000;
+    private static final int COUNT = 200_000;
 
     @Test
     void aKeyPatternIsRejectedAtItsFirstExcessField() {

@@ -108,6 +108,7 @@ class CombinationTest {
     }
 
     @Test
+    @Tag("long")
     void aChangeStreamThatMissesANewOwnerIsFound() {
         for (long seed = 1; seed <= MAX_MUTANT_SEEDS; seed++) {
             Setup setup = new Setup(seed, 0, Setup.Scale.SMALL, PROMPT_CLEANUP, true, 0);

@@ -214,6 +214,7 @@ class IncidentTest {
     }
 
     @Test
+    @Tag("long")
     void aMissingIndexAndThenAHiddenOneAreNamed() {
         MongoCollection<Document> items = fill("items\"", 5_000);
         Runnable query = () -> items.find(Document.parse("{n: {$gt: 10}, k: 3}"))

@@ -13,6 +13,7 @@ import java.util.List;
 import org.bson.BsonTimestamp;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -22,6 +23,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(180)
 class StandaloneUndoTest {
     @Test
+    @Tag("long")
     void everyModeWorksOnAStrictStandaloneServer(@TempDir Path root) throws IOException {
         try (Mongod server =
                 new Mongod(root.resolve("data"), "--setParameter", "strictStandalone=true", "--auth").start()) {

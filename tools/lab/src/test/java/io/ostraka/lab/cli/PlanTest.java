@@ -12,6 +12,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -73,6 +74,7 @@ class PlanTest {
     }
 
     @Test
+    @Tag("long")
     void samplingNoiseDoesNotChangeTheCostOfAGlobalIndex(@TempDir Path dump) throws IOException {
         Files.writeString(
                 dump.resolve("users.metadata.json"), "{indexes: [{key: {email: 1}, name: 'e', unique: true}]}");
