@@ -60,12 +60,17 @@ class DamagedPrimaryTest {
 
     @Test
     void aPrimaryThatCannotReadItsConfigurationStops(@TempDir Path root) throws IOException {
-        try (LocalMembers members =
-                new LocalMembers(new StorageLimits(72 << 20, 64 << 20, 32 << 20, 128 << 20, 1, 0))) {
+        // The collection is larger than both caches.
+        try (LocalMembers members = new LocalMembers(new StorageLimits(8 << 20, 8 << 20, 4 << 20, 128 << 20, 1, 0))) {
             List<Node> nodes = members.replicaSet(Kind.ALONE, root, 3);
             Node damaged = nodes.getFirst();
             ReplicaSets.data(damaged.client()).insertMany(LocalMembers.documents(0, 10_000, 2_000));
+            // Otherwise a later compaction could find the damage first.
             damaged.admin().run("{fsync: 1}");
+            var data = ReplicaSets.data(damaged.client()).getNamespace();
+            damaged.client()
+                    .getDatabase(data.getDatabaseName())
+                    .runCommand(new Document("compact", data.getCollectionName()).append("force", true));
             String tag = Base64.getEncoder()
                     .encodeToString(LocalMembers.documents(1, 2, 300).getFirst().get("padding", byte[].class));
             Document config =
@@ -76,19 +81,16 @@ class DamagedPrimaryTest {
                     .append("tags", new Document("t", tag));
             damaged.admin().run(new Document("replSetReconfig", config));
             damaged.admin().run("{fsync: 1, lock: true}");
+            // A background task can cache the intact block at this point, so the test always does.
+            evictAndReadConfiguration(damaged);
             DamagedRecipientTest.damage(damaged, tag.getBytes(StandardCharsets.US_ASCII));
             damaged.admin().run("{fsyncUnlock: 1}");
 
-            assertThatThrownBy(() -> {
-                        // The scans evict the configuration from the record cache.
-                        for (int scan = 0; scan < 10; scan++) {
-                            ReplicaSets.data(damaged.client())
-                                    .find(new Document("absent", 1))
-                                    .hintString("_id_")
-                                    .first();
-                            damaged.admin().run("{replSetGetConfig: 1}");
-                        }
-                    })
+            // Repeats until the block has left the cache and a read fails.
+            assertThatThrownBy(() -> Awaiting.await(() -> {
+                        evictAndReadConfiguration(damaged);
+                        return false;
+                    }))
                     .isInstanceOf(MongoException.class);
 
             ReplicaSets.awaitPrimary(nodes.getLast().client());
@@ -213,6 +215,14 @@ class DamagedPrimaryTest {
             var oplog = secondary.client().getDatabase("local").getCollection("oplog.rs");
             Awaiting.await(() -> oplog.countDocuments(Document.parse("{'o.dropIndexes': {$exists: true}}")) == 1);
         }
+    }
+
+    private static void evictAndReadConfiguration(Node node) {
+        ReplicaSets.data(node.client())
+                .find(new Document("absent", 1))
+                .hintString("_id_")
+                .first();
+        node.admin().run("{replSetGetConfig: 1}");
     }
 
     private static void readDamage(Node damaged) throws IOException {
