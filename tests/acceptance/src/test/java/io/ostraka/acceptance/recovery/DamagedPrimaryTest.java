@@ -84,13 +84,15 @@ class DamagedPrimaryTest {
             // A background task can cache the intact block at this point, so the test always does.
             evictAndReadConfiguration(damaged);
             DamagedRecipientTest.damage(damaged, tag.getBytes(StandardCharsets.US_ASCII));
-            damaged.admin().run("{fsyncUnlock: 1}");
 
-            // Repeats until the block has left the cache and a read fails.
-            assertThatThrownBy(() -> Awaiting.await(() -> {
-                        evictAndReadConfiguration(damaged);
-                        return false;
-                    }))
+            assertThatThrownBy(() -> {
+                        damaged.admin().run("{fsyncUnlock: 1}");
+                        // Repeats until the block has left the cache and a read fails.
+                        Awaiting.await(() -> {
+                            evictAndReadConfiguration(damaged);
+                            return false;
+                        });
+                    })
                     .isInstanceOf(MongoException.class);
 
             ReplicaSets.awaitPrimary(nodes.getLast().client());

@@ -4,6 +4,7 @@ import static io.ostraka.acceptance.recovery.ReplicaSets.data;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import com.mongodb.MongoException;
 import io.ostraka.acceptance.recovery.LocalMembers.Node;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.InProcess;
@@ -82,7 +83,12 @@ class ReopenedMemberTest {
                         throw new StackOverflowError();
                     });
         });
-        node.admin().run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
+        try {
+            node.admin().run("{replSetStepDown: 1, secondaryCatchUpPeriodSecs: 0, force: true}");
+        } catch (MongoException _) {
+            // The member can stop before it replies.
+            Awaiting.await(() -> node.process().failure().isPresent());
+        }
     }
 
     private static void failStart(Node stopped) {
