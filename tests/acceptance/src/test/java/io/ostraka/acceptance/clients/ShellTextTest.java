@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /**
@@ -72,6 +73,7 @@ class ShellTextTest {
     }
 
     @Test
+    @Tag("long")
     void saysWhatItAlwaysSays() throws IOException {
         Clients.assumePresent();
         try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT)) {

@@ -16,6 +16,7 @@ import java.util.function.Supplier;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
 import org.junit.jupiter.api.BeforeAll;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Checks the replies that profilers, {@code mongotop} and inventory tools read. */
@@ -80,6 +81,7 @@ class ToolRepliesTest {
     }
 
     @Test
+    @Tag("long")
     void aRouterCountsATransactionUntilItsShardEndsIt() {
         console.client.getDatabase("d").createCollection("open");
         try (Incidents incidents = new Incidents(console.cluster.connectionString(0))) {

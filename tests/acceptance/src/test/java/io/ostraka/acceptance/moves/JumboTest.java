@@ -11,6 +11,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.Document;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.extension.ExtendWith;
@@ -90,6 +91,7 @@ class JumboTest {
     }
 
     @Test
+    @Tag("long")
     void isFlaggedShownMovedAndCleared() {
         MongoCollection<Document> things = oversizedChunk();
         Document chunk = awaitFlag(true);

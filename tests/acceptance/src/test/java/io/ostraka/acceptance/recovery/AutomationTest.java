@@ -28,6 +28,7 @@ class AutomationTest {
     Path root;
 
     @Test
+    @Tag("long")
     void aStrictStandaloneServerWaitsForInitiate() throws IOException {
         try (Mongod server = new Mongod(root, "--setParameter", "strictStandalone=true").start()) {
             Admin admin = new Admin(server.client());

@@ -42,10 +42,10 @@ class CopyCostTest {
     private int nextId;
 
     @Test
-    @Tag("scaled")
+    @Tag("long")
     void aWriteDuringAReshardingCostsTheSameOnAnyNumberOfShards() {
         Map<String, Cost> few = costs(2);
-        Map<String, Cost> many = costs(TestSize.of(4, 16));
+        Map<String, Cost> many = costs(16);
         System.out.println(few + "\n" + many);
         assertThat(many).isEqualTo(few);
         assertThat(many).containsEntry("retained update", new Cost(1, 2));

@@ -19,6 +19,7 @@ import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 
 /** Counts the simulated time and the storage reads that sharding, balancing and counting existing documents take. */
@@ -66,6 +67,7 @@ class ExistingDataTest {
     }
 
     @Test
+    @Tag("long")
     void theAutoMergerCountsOnlyTheChunksThatItMerges() {
         // One round of the auto-merger, as soon as the chunks have settled.
         Balancer.Limits usual = Balancer.Limits.DEFAULT;

@@ -60,14 +60,14 @@ class RetriesAfterCopiesTest {
         "RESHARDING_OMITS_DEFERRED_SESSIONS, " + APPLIED_TWICE,
         "RESHARDING_OMITS_LATE_SESSIONS, " + APPLIED_TWICE
     })
-    @Tag("scaled")
+    @Tag("long")
     void aReshardingMutantIsFound(Mutant mutant, String symptom) {
         assertThatThrownBy(() -> CopyWorld.simulate(3, mutant, this::reshardAndRevert))
                 .hasStackTraceContaining(symptom);
     }
 
     @Test
-    @Tag("scaled")
+    @Tag("long")
     void aMigrationThatSkipsChangedSessionsIsFound() {
         assertThatThrownBy(() -> CopyWorld.simulate(3, Mutant.MIGRATION_SKIPS_CHANGED_SESSIONS, this::migrate))
                 .hasStackTraceContaining(APPLIED_TWICE);

@@ -13,6 +13,7 @@ import java.util.function.IntFunction;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.junit.jupiter.api.BeforeEach;
+import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -63,6 +64,7 @@ class MisleadingInputTest {
         "--collection=shop.orders, 5, 1000, 4000",
         "--database=shop, 1001, 4, 1"
     })
+    @Tag("long")
     void namesABurstAndTheOptionThatExcludesIt(String input, int batches, int stepMillis, int size) throws IOException {
         log(batches, 0, stepMillis, _ -> "command: {insert: 'orders'}, ninserted: " + size);
         finds("{customerId: N}");
