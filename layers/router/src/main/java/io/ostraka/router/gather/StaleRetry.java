@@ -56,7 +56,8 @@ public final class StaleRetry {
                 && CollectionUuid.ofRead(operation).isPresent()) {
             CollectionUuid.checkMissingDatabase(operation, namespace);
         }
-        for (int tried = 1; ; tried++) {
+        StaleAttempts attempts = new StaleAttempts(operation);
+        while (true) {
             if (snapshot.isPresent() && cache.needsPast(routing, snapshot.get())) {
                 return runAt(namespace, snapshot.get(), operation, attempt);
             }
@@ -69,10 +70,9 @@ public final class StaleRetry {
                                 || stale.code() == ErrorCode.SNAPSHOT_TOO_OLD)) {
                     return runAt(namespace, snapshot.get(), operation, attempt);
                 }
-                if (!isStale(stale) || tried == ATTEMPTS) {
+                if (!isStale(stale) || !attempts.awaitNext(routing)) {
                     throw stale;
                 }
-                pause(tried, operation);
                 routing = cache.newerThan(routing, operation);
             }
         }
@@ -103,11 +103,5 @@ public final class StaleRetry {
                 && operation.waitFor(new CompletableFuture<>(), Math.min(LONGEST_PAUSE_NANOS, tried * PAUSE_NANOS))) {
             throw new IllegalStateException("nobody completes a pause");
         }
-    }
-
-    /** The next routing for a batch that goes on after a stale answer. */
-    public Routing newer(Routing routing, int tried, Operation operation) {
-        pause(tried, operation);
-        return cache.newerThan(routing, operation);
     }
 }

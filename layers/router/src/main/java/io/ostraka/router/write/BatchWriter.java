@@ -11,6 +11,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleAttempts;
 import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.gather.TargetCounters;
 import io.ostraka.router.routing.Routing;
@@ -44,7 +45,7 @@ public final class BatchWriter {
 
     private Routing routing;
     private CommandException stale;
-    private int staleInARow;
+    private final StaleAttempts staleAttempts;
     private final ConflictBackoff backoff;
     private final OrderedInserts inserts;
     private final IndexedInserts indexedInserts;
@@ -74,6 +75,7 @@ public final class BatchWriter {
         this.ordered = ordered;
         this.operation = operation;
         this.result = new BatchResult(counts);
+        staleAttempts = new StaleAttempts(operation);
         backoff = new ConflictBackoff(services, namespace, operation);
         inserts = new OrderedInserts(services, this::route, operation);
         indexedInserts = new IndexedInserts(services, this::route, operation);
@@ -110,9 +112,10 @@ public final class BatchWriter {
             }
             if (pending.size() < before) {
                 backoff.close();
+                staleAttempts.reset();
             }
             if (stale != null) {
-                refresh(pending.size() < before);
+                refresh();
             }
         }
         services.gather().targets().count(kind(), routing, asked);
@@ -177,9 +180,8 @@ public final class BatchWriter {
         return services.gather().write(namespace.database(), requests, operation);
     }
 
-    private void refresh(boolean progress) {
-        staleInARow = progress ? 1 : staleInARow + 1;
-        if (staleInARow > StaleRetry.ATTEMPTS) {
+    private void refresh() {
+        if (!staleAttempts.awaitNext(routing)) {
             if (result.isUntouched()) {
                 throw stale;
             }
@@ -187,7 +189,7 @@ public final class BatchWriter {
             pending.clear();
             return;
         }
-        routing = located(services.retry().newer(routing, staleInARow, operation));
+        routing = located(services.cache().newerThan(routing, operation));
         refreshes++;
     }
 
@@ -520,7 +522,8 @@ public final class BatchWriter {
         ManyShards todo = ManyShards.of(routing, many);
         boolean begun = false;
         boolean indexed = false;
-        for (int tried = 1; ; tried++) {
+        StaleAttempts attempts = new StaleAttempts(operation);
+        while (true) {
             Set<ShardId> done = new HashSet<>();
             CommandException staleHere = indexed || IndexedMultiWrite.isNeeded(many.statement(), routing, operation)
                     ? finishIndexed(index, todo, fence)
@@ -528,12 +531,12 @@ public final class BatchWriter {
             if (staleHere == null || result.hasError(index)) {
                 break;
             }
-            if (tried > StaleRetry.ATTEMPTS) {
+            if (!attempts.awaitNext(routing)) {
                 fail(index, staleHere);
                 return;
             }
             if (StaleRetry.isStale(staleHere)) {
-                routing = services.retry().newer(routing, tried, operation);
+                routing = services.cache().newerThan(routing, operation);
                 refreshes++;
             } else {
                 indexed = true;
