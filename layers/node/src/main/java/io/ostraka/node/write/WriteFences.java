@@ -23,8 +23,11 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WriteFences {
-    /** How long a rejected key change keeps new fences out. Its router repeats it sooner. */
-    private static final long PRIORITY_MILLIS = 100;
+    /** An idle router repeats a rejected key change within this time. */
+    private static final long MIN_TURN_NANOS = 100_000_000;
+
+    /** A key change that has not been repeated for this long has been abandoned. */
+    private static final long MAX_TURN_NANOS = 1_000_000_000;
 
     /** Short writes do not queue behind a key change that is waiting for a write of this age. */
     private static final long LONG_WRITE_MILLIS = 1_000;
@@ -34,6 +37,18 @@ public final class WriteFences {
     /** @param exclusion the lock that migrations wait for */
     private record Fence(int collection, LockSet exclusion, Deadline young, Deadline lease) {}
 
+    /** The times in nanoseconds of the first and the last rejection since a key change was last admitted. */
+    private record Rejections(long first, long last) {
+        Rejections add(long now) {
+            return new Rejections(now - last < MAX_TURN_NANOS ? first : now, now);
+        }
+
+        /** The key change may never be repeated, so writes wait for it only about as long as it has waited for them. */
+        boolean keepsTurn(long now) {
+            return now - last < Math.clamp(last - first, MIN_TURN_NANOS, MAX_TURN_NANOS);
+        }
+    }
+
     /** The key changes of one collection. */
     private static final class KeyChanges {
         /** Includes the records of ended changes until they are pruned. */
@@ -41,7 +56,7 @@ public final class WriteFences {
 
         int pruneAt = MIN_RECORDS_TO_PRUNE;
         boolean anyAdmitted;
-        Optional<Deadline> priority = Optional.empty();
+        Optional<Rejections> rejections = Optional.empty();
     }
 
     private final LockTables locks;
@@ -56,7 +71,9 @@ public final class WriteFences {
     public synchronized boolean admitKeyChange(int collection, RecordId record, Clock clock) {
         KeyChanges known = changes.computeIfAbsent(collection, _ -> new KeyChanges());
         if (fencesOf(collection).findAny().isPresent()) {
-            known.priority = Optional.of(Deadline.in(clock, PRIORITY_MILLIS));
+            long now = clock.nanos();
+            known.rejections = Optional.of(
+                    known.rejections.orElse(new Rejections(now, now)).add(now));
             return false;
         }
         if (known.records.size() >= known.pruneAt) {
@@ -64,7 +81,7 @@ public final class WriteFences {
         }
         known.records.add(record);
         known.anyAdmitted = true;
-        known.priority = Optional.empty();
+        known.rejections = Optional.empty();
         return true;
     }
 
@@ -77,11 +94,14 @@ public final class WriteFences {
         return fences.values().stream().filter(fence -> fence.collection() == collection);
     }
 
-    /** Whether a new fence should let a rejected key change go first, so that overlapping writes cannot starve it. */
-    public synchronized boolean hasWaitingKeyChange(int collection) {
+    /** Whether a key change goes before a write that has waited so long for its fence. The one that has waited longer goes first. */
+    public synchronized boolean hasEarlierKeyChange(int collection, long waitedNanos, Clock clock) {
         KeyChanges known = changes.get(collection);
+        long now = clock.nanos();
         return known != null
-                && known.priority.filter(until -> !until.hasPassed()).isPresent()
+                && known.rejections
+                        .filter(rejected -> rejected.keepsTurn(now) && now - rejected.first() >= waitedNanos)
+                        .isPresent()
                 && fencesOf(collection).noneMatch(fence -> fence.young().hasPassed());
     }
 

@@ -13,6 +13,8 @@ import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
 import org.junit.jupiter.api.Test;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.CsvSource;
 
 class WriteFencesTest {
     private static final int COLLECTION = 7;
@@ -56,16 +58,57 @@ class WriteFencesTest {
     void aRejectedKeyChangeGoesBeforeNewFencesUnlessItWaitsForALongWrite() {
         add(1);
         assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
-        assertThat(fences.hasWaitingKeyChange(COLLECTION)).isTrue();
+        assertThat(mustYield(0)).isTrue();
 
         clock.advance(Duration.ofSeconds(2));
         assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
-        assertThat(fences.hasWaitingKeyChange(COLLECTION)).isFalse();
+        assertThat(mustYield(0)).isFalse();
 
         assertThat(fences.release(1)).isTrue();
-        assertThat(fences.hasWaitingKeyChange(COLLECTION)).isTrue();
+        assertThat(mustYield(0)).isTrue();
         clock.advance(Duration.ofSeconds(1));
-        assertThat(fences.hasWaitingKeyChange(COLLECTION)).isFalse();
+        assertThat(mustYield(0)).isFalse();
+    }
+
+    @Test
+    void whicheverHasWaitedLongerGoesFirst() {
+        add(1);
+        rejectKeyChanges(4, 200);
+        assertThat(mustYield(599)).isTrue();
+        assertThat(mustYield(601)).isFalse();
+
+        assertThat(fences.release(1)).isTrue();
+        assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
+        assertThat(mustYield(0)).isFalse();
+
+        add(2);
+        rejectKeyChanges(2, 10);
+        assertThat(mustYield(0)).isTrue();
+        assertThat(mustYield(599)).isFalse();
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, 0, 100", "3, 300, 600", "9, 300, 1000", "3, 1000, 100"})
+    void aKeyChangeKeepsItsTurnAboutAsLongAsItHasWaited(int rejections, int intervalMillis, int turnMillis) {
+        add(1);
+        rejectKeyChanges(rejections, intervalMillis);
+        assertThat(fences.release(1)).isTrue();
+        clock.advance(Duration.ofMillis(turnMillis - 1));
+        assertThat(mustYield(0)).isTrue();
+        clock.advance(Duration.ofMillis(1));
+        assertThat(mustYield(0)).isFalse();
+    }
+
+    private void rejectKeyChanges(int count, int intervalMillis) {
+        for (int i = 0; i < count; i++) {
+            clock.advance(Duration.ofMillis(intervalMillis));
+            assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
+        }
+    }
+
+    private boolean mustYield(long waitedMillis) {
+        return fences.hasEarlierKeyChange(
+                COLLECTION, Duration.ofMillis(waitedMillis).toNanos(), clock);
     }
 
     private List<RecordId> add(long id) {

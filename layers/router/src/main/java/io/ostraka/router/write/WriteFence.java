@@ -37,7 +37,6 @@ import org.jspecify.annotations.NullMarked;
 final class WriteFence implements AutoCloseable {
     private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(FenceRequests.LEASE_MILLIS / 5);
     private static final long MESSAGE_TIMEOUT_MILLIS = 3_000;
-    private static final int ATTEMPTS_BEFORE_INSISTING = 12;
     private static final int MAX_PAUSE_MILLIS = 20;
 
     /** The shards that may hold the fence of one attempt. */
@@ -68,7 +67,8 @@ final class WriteFence implements AutoCloseable {
         }
         Async.start("fence-renewal", this::renewUntilClosed);
         Deadline deadline = Deadline.in(services.clock(), Timeouts.PLACEMENT.millis());
-        for (int attempt = 1; !tryAcquire(shards, statement, attempt >= ATTEMPTS_BEFORE_INSISTING); attempt++) {
+        long start = services.clock().nanos();
+        for (int attempt = 1; !tryAcquire(shards, statement, services.clock().nanos() - start); attempt++) {
             var _ = release();
             if (deadline.hasPassed()) {
                 throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
@@ -79,14 +79,14 @@ final class WriteFence implements AutoCloseable {
         }
     }
 
-    private boolean tryAcquire(Set<ShardId> shards, RawDocument statement, boolean insists) {
+    private boolean tryAcquire(Set<ShardId> shards, RawDocument statement, long waitedNanos) {
         Acquire request = new Acquire(
                 routing.namespace(),
                 services.ids().random(),
                 statement.find("q").document(),
                 document(statement, "collation"),
                 document(operation.request(), "let").orElse(RawDocument.EMPTY),
-                insists);
+                waitedNanos);
         held = new Held(
                 request.id(),
                 shards.stream().filter(shard -> !failures.containsKey(shard)).toList());

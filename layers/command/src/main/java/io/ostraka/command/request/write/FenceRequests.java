@@ -24,7 +24,7 @@ public final class FenceRequests {
      * Sets a fence on a shard. The reply has {@code held: false} if the router must release its other fences and try again.
      *
      * @param filter the write's filter, which with its collation and variables selects the running key changes to wait for
-     * @param insists whether to go before the key changes that are waiting
+     * @param waitedNanos the time since the write's first attempt to set its fences
      */
     public record Acquire(
             Namespace namespace,
@@ -32,7 +32,7 @@ public final class FenceRequests {
             RawDocument filter,
             Optional<RawDocument> collation,
             RawDocument let,
-            boolean insists) {
+            long waitedNanos) {
         public static final String NAME = "_shardsvrAcquireFence";
         public static final String HELD = "held";
 
@@ -43,7 +43,7 @@ public final class FenceRequests {
                     fields.document("filter").orElse(RawDocument.EMPTY),
                     fields.document("collation"),
                     fields.document("let").orElse(RawDocument.EMPTY),
-                    fields.bool("insists", false));
+                    fields.requiredValue("waitedNanos").asInt64().getValue());
         }
 
         public RawBuilder toBuilder() {
@@ -52,7 +52,7 @@ public final class FenceRequests {
                     .put("id", id)
                     .put("filter", filter)
                     .put("let", let)
-                    .put("insists", insists);
+                    .put("waitedNanos", waitedNanos);
             collation.ifPresent(rules -> command.put("collation", rules));
             return command;
         }

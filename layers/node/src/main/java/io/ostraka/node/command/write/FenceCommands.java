@@ -78,7 +78,9 @@ public final class FenceCommands {
             return true;
         }
         int ident = collection.get().ident();
-        if (!request.insists() && primary.fences().hasWaitingKeyChange(ident)) {
+        if (primary.fences()
+                .hasEarlierKeyChange(
+                        ident, request.waitedNanos(), operation.deadline().clock())) {
             return false;
         }
         WriteUnit exclusion = units.begin(primary);
