@@ -23,31 +23,10 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public final class WriteFences {
-    /** An idle router repeats a rejected key change within this time. */
-    private static final long MIN_TURN_NANOS = 100_000_000;
-
-    /** A key change that has not been repeated for this long has been abandoned. */
-    private static final long MAX_TURN_NANOS = 1_000_000_000;
-
-    /** Short writes do not queue behind a key change that is waiting for a write of this age. */
-    private static final long LONG_WRITE_MILLIS = 1_000;
-
     private static final int MIN_RECORDS_TO_PRUNE = 64;
 
     /** @param exclusion the lock that migrations wait for */
-    private record Fence(int collection, LockSet exclusion, Deadline young, Deadline lease) {}
-
-    /** The times in nanoseconds of the first and the last rejection since a key change was last admitted. */
-    private record Rejections(long first, long last) {
-        Rejections add(long now) {
-            return new Rejections(now - last < MAX_TURN_NANOS ? first : now, now);
-        }
-
-        /** The key change may never be repeated, so writes wait for it only about as long as it has waited for them. */
-        boolean keepsTurn(long now) {
-            return now - last < Math.clamp(last - first, MIN_TURN_NANOS, MAX_TURN_NANOS);
-        }
-    }
+    private record Fence(int collection, LockSet exclusion, long setAtNanos, Deadline lease) {}
 
     /** The key changes of one collection. */
     private static final class KeyChanges {
@@ -56,7 +35,7 @@ public final class WriteFences {
 
         int pruneAt = MIN_RECORDS_TO_PRUNE;
         boolean anyAdmitted;
-        Optional<Rejections> rejections = Optional.empty();
+        Optional<KeyChangeTurn> turn = Optional.empty();
     }
 
     private final LockTables locks;
@@ -70,10 +49,10 @@ public final class WriteFences {
     /** Returns whether a document's shard key may change now. The caller holds its lock until the change has ended. */
     public synchronized boolean admitKeyChange(int collection, RecordId record, Clock clock) {
         KeyChanges known = changes.computeIfAbsent(collection, _ -> new KeyChanges());
+        long now = clock.nanos();
         if (fencesOf(collection).findAny().isPresent()) {
-            long now = clock.nanos();
-            known.rejections = Optional.of(
-                    known.rejections.orElse(new Rejections(now, now)).add(now));
+            known.turn =
+                    Optional.of(known.turn.orElse(KeyChangeTurn.startingAt(now)).afterRejection(now));
             return false;
         }
         if (known.records.size() >= known.pruneAt) {
@@ -81,7 +60,7 @@ public final class WriteFences {
         }
         known.records.add(record);
         known.anyAdmitted = true;
-        known.rejections = Optional.empty();
+        known.turn = known.turn.map(turn -> turn.afterAdmission(record, now));
         return true;
     }
 
@@ -94,15 +73,19 @@ public final class WriteFences {
         return fences.values().stream().filter(fence -> fence.collection() == collection);
     }
 
-    /** Whether a key change goes before a write that has waited so long for its fence. The one that has waited longer goes first. */
+    /** Whether a key change goes before a write that has waited so long for its fence. */
     public synchronized boolean hasEarlierKeyChange(int collection, long waitedNanos, Clock clock) {
         KeyChanges known = changes.get(collection);
+        if (known == null || known.turn.isEmpty()) {
+            return false;
+        }
+        KeyChangeTurn turn = known.turn.get();
         long now = clock.nanos();
-        return known != null
-                && known.rejections
-                        .filter(rejected -> rejected.keepsTurn(now) && now - rejected.first() >= waitedNanos)
-                        .isPresent()
-                && fencesOf(collection).noneMatch(fence -> fence.young().hasPassed());
+        return turn.precedes(waitedNanos, now)
+                && turn.admitted()
+                        .map(record -> locks.isHeld(collection, record))
+                        .orElse(true)
+                && fencesOf(collection).allMatch(fence -> now - fence.setAtNanos() < turn.longWriteAge(now));
     }
 
     /**
@@ -116,11 +99,7 @@ public final class WriteFences {
         synchronized (this) {
             resent = fences.put(
                     id,
-                    new Fence(
-                            collection,
-                            exclusion,
-                            Deadline.in(clock, LONG_WRITE_MILLIS),
-                            Deadline.in(clock, FenceRequests.LEASE_MILLIS)));
+                    new Fence(collection, exclusion, clock.nanos(), Deadline.in(clock, FenceRequests.LEASE_MILLIS)));
             KeyChanges known = changes.get(collection);
             if (known != null) {
                 prune(collection, known);
@@ -151,7 +130,7 @@ public final class WriteFences {
                         (_, fence) -> new Fence(
                                 fence.collection(),
                                 fence.exclusion(),
-                                fence.young(),
+                                fence.setAtNanos(),
                                 Deadline.in(clock, FenceRequests.LEASE_MILLIS)))
                 != null;
     }

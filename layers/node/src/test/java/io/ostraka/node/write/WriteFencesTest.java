@@ -87,6 +87,36 @@ class WriteFencesTest {
         assertThat(mustYield(599)).isFalse();
     }
 
+    @Test
+    void aKeyChangeThatHasWaitedLongGoesBeforeLongWritesToo() {
+        add(1);
+        rejectKeyChanges(25, 500);
+        assertThat(mustYield(0)).isFalse();
+        add(2);
+        assertThat(fences.release(1)).isTrue();
+        rejectKeyChanges(6, 500);
+        assertThat(mustYield(0)).isTrue();
+        rejectKeyChanges(4, 500);
+        assertThat(mustYield(0)).isFalse();
+    }
+
+    @Test
+    void anAdmittedTransactionKeepsTheTurnForItsNextKeyChangesButNotForLong() {
+        add(1);
+        rejectKeyChanges(1, 0);
+        assertThat(fences.release(1)).isTrue();
+        try (LockSet transaction = locks.begin()) {
+            assertThat(transaction.tryDocument(COLLECTION, RECORD, Optional.empty()))
+                    .isTrue();
+            assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
+            clock.advance(Duration.ofMillis(99));
+            assertThat(fences.admitKeyChange(COLLECTION, RecordId.of(2), clock)).isTrue();
+            assertThat(mustYield(0)).isTrue();
+            clock.advance(Duration.ofMillis(1));
+            assertThat(mustYield(0)).isFalse();
+        }
+    }
+
     @ParameterizedTest
     @CsvSource({"1, 0, 100", "3, 300, 600", "9, 300, 1000", "3, 1000, 100"})
     void aKeyChangeKeepsItsTurnAboutAsLongAsItHasWaited(int rejections, int intervalMillis, int turnMillis) {

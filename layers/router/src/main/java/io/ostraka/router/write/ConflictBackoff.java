@@ -47,7 +47,7 @@ public final class ConflictBackoff implements AutoCloseable {
         }
         if (deadline.hasPassed()) {
             throw ErrorCode.WRITE_CONFLICT.because(
-                    "%s failed repeatedly because matching documents were modified concurrently. Retry the operation.",
+                    "%s failed repeatedly because matching documents were modified concurrently, or because an updateMany or deleteMany kept their shard keys from changing. Retry the operation.",
                     operation.command());
         }
         if (turn == null) {

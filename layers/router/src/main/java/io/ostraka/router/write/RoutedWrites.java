@@ -75,9 +75,9 @@ public final class RoutedWrites {
         Namespace namespace = new Namespace(request.database(), request.collection());
         FilteredWrite write = write(request, operation.request(), operation);
         var _ = write.filter(); // An invalid filter must not create the database.
-        return services.retry().run(namespace, operation, found -> {
-            Routing routing = request.upsert() ? services.cache().orCreated(found, operation) : found;
-            try (ConflictBackoff backoff = new ConflictBackoff(services, namespace, operation)) {
+        try (ConflictBackoff backoff = new ConflictBackoff(services, namespace, operation)) {
+            return services.retry().run(namespace, operation, found -> {
+                Routing routing = request.upsert() ? services.cache().orCreated(found, operation) : found;
                 return new FindAndModifyWriter(
                                 write,
                                 router(operation),
@@ -87,8 +87,8 @@ public final class RoutedWrites {
                                 services.cache(),
                                 operation)
                         .run(routing);
-            }
-        });
+            });
+        }
     }
 
     /** Returns what the planner receives for the first statement of an update. */
