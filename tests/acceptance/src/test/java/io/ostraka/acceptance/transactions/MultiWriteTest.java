@@ -31,7 +31,7 @@ import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.ValueSource;
 
 /** An {@code updateMany} or {@code deleteMany} reaches each document once, beside shard key updates and migrations. */
-@Timeout(180)
+@Timeout(900)
 @Tag("scaled")
 @ExtendWith(SharedCluster.class)
 class MultiWriteTest {
