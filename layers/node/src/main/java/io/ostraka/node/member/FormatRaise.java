@@ -113,8 +113,12 @@ public final class FormatRaise {
     }
 
     private boolean isPending() {
-        atFloor = atFloor || StoredFormat.read(snapshots) >= DataFormat.FLOOR;
-        return !atFloor && hasData.getAsBoolean();
+        // The format is read last, because a new replica set can store it meanwhile, and it then counts as data.
+        boolean withData = !atFloor && hasData.getAsBoolean();
+        if (!atFloor && StoredFormat.read(snapshots) >= DataFormat.FLOOR) {
+            atFloor = true;
+        }
+        return withData && !atFloor;
     }
 
     private void checkConsent() {
