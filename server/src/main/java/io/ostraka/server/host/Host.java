@@ -23,6 +23,7 @@ import io.ostraka.server.process.ServerGroup;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.Version;
 import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageResources;
@@ -124,6 +125,7 @@ public final class Host implements AutoCloseable {
     }
 
     private void open() {
+        directory.update(file -> file.given(settings.profile()));
         HostParameters.Started<?> tried = HostParameters.tryOnMember(settings, servers.resources());
         memberParameters = tried.parameters();
         HostParameters.Started<RouterProcess> started =
@@ -265,18 +267,21 @@ public final class Host implements AutoCloseable {
     }
 
     HostReport report() {
+        HostFile file = directory.file();
+        HostProfile profile = HostProfile.OMITTED.over(file.profile());
         return new HostReport(
                 settings.address(),
                 directory.hostId(),
-                directory.file().cluster(),
+                file.cluster(),
                 Version.PROGRAM,
-                settings.locality(),
-                settings.zones(),
-                settings.shards(),
+                profile.localityOrDefault(),
+                profile.zonesOrDefault(),
+                profile.shardsOrDefault(),
                 members.values().stream().map(HostedMember::report).toList(),
                 kept.list(),
                 room.spareBytes(),
-                room.takenAddresses());
+                room.takenAddresses(),
+                new HostReport.Details(HostProfile.OMITTED.over(file.requested())));
     }
 
     /** Stores the cluster and the new members before any of them starts. */

@@ -6,6 +6,7 @@ import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.PrivateFiles;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.process.Version;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.storage.directory.DataFolder;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.storage.directory.Stamp;
@@ -61,10 +62,12 @@ public final class HostDirectory implements AutoCloseable {
         DataFolder locked =
                 DataFolder.open(own(root), Version.PROGRAM, () -> Stamp.fresh(Version.PROGRAM, ids.uuid(), ids.uuid()));
         // Another process may have changed the file until the lock was taken.
-        return new HostDirectory(
-                root,
-                locked,
-                read(root).filter(found -> found.cluster() != null).orElse(HostFile.empty(address)));
+        HostFile file = read(root).orElse(HostFile.empty(address));
+        if (file.cluster() == null) {
+            // A host without a cluster can still change its address.
+            file = HostFile.empty(address).given(HostProfile.OMITTED.over(file.profile()));
+        }
+        return new HostDirectory(root, locked, file);
     }
 
     private static void checkEmpty(Path root) {

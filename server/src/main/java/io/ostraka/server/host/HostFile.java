@@ -2,6 +2,7 @@ package io.ostraka.server.host;
 
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostProfile;
 import java.util.List;
 import java.util.Optional;
 import java.util.stream.Stream;
@@ -16,6 +17,8 @@ import org.jspecify.annotations.Nullable;
  * @param catalogId as in the orders; null until the first
  * @param initializing whether an {@code ostraka init} on this host has begun and not finished
  * @param hosts the addresses of the cluster's hosts
+ * @param profile its options, as it was last given them or as the cluster has stored them
+ * @param requested those of its options that were given, until the cluster has stored them
  */
 @NullMarked
 public record HostFile(
@@ -25,7 +28,9 @@ public record HostFile(
         boolean initializing,
         @Nullable String configServers,
         List<String> hosts,
-        List<Member> members) {
+        List<Member> members,
+        @Nullable HostProfile profile,
+        @Nullable HostProfile requested) {
     /** A member on this host. {@code initiate} is true only from the creation of its replica set to the initiation. */
     public record Member(String set, boolean config, String address, boolean initiate) {
         public Member {
@@ -38,14 +43,43 @@ public record HostFile(
     }
 
     static HostFile empty(String address) {
-        return new HostFile(address, null, null, false, null, List.of(), List.of());
+        return new HostFile(address, null, null, false, null, List.of(), List.of(), null, null);
+    }
+
+    /** Returns the file of a host that {@code ostraka restore} creates. */
+    public static HostFile restored(
+            String address,
+            String cluster,
+            String configServers,
+            List<String> hosts,
+            List<Member> members,
+            HostProfile profile) {
+        return empty(address)
+                .inCluster(cluster, false, configServers, hosts)
+                .withMembers(members)
+                .given(profile);
     }
 
     HostFile inCluster(String id, boolean unfinished, String config, List<String> others) {
-        return new HostFile(address, id, catalogId, unfinished, config, others, members);
+        return new HostFile(address, id, catalogId, unfinished, config, others, members, profile, requested);
+    }
+
+    /** Returns this file after a start with some options. */
+    HostFile given(HostProfile options) {
+        return new HostFile(
+                address,
+                cluster,
+                catalogId,
+                initializing,
+                configServers,
+                hosts,
+                members,
+                options.over(profile),
+                options.over(requested));
     }
 
     HostFile following(HostOrders orders) {
+        HostProfile stored = orders.profile();
         return new HostFile(
                 address,
                 orders.cluster(),
@@ -53,30 +87,23 @@ public record HostFile(
                 initializing,
                 orders.configServers(),
                 orders.hosts(),
-                members);
+                members,
+                stored == null ? profile : stored,
+                stored == null ? requested : null);
     }
 
     HostFile with(Member member) {
-        return new HostFile(
-                address,
-                cluster,
-                catalogId,
-                initializing,
-                configServers,
-                hosts,
-                Stream.concat(without(member.set()).members.stream(), Stream.of(member))
-                        .toList());
+        return withMembers(Stream.concat(without(member.set()).members.stream(), Stream.of(member))
+                .toList());
     }
 
     HostFile without(String set) {
-        return new HostFile(
-                address,
-                cluster,
-                catalogId,
-                initializing,
-                configServers,
-                hosts,
+        return withMembers(
                 members.stream().filter(member -> !member.set().equals(set)).toList());
+    }
+
+    private HostFile withMembers(List<Member> next) {
+        return new HostFile(address, cluster, catalogId, initializing, configServers, hosts, next, profile, requested);
     }
 
     Optional<Member> member(String set) {

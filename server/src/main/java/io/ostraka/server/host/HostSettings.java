@@ -6,6 +6,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.sharding.config.balancer.Balancer;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param address at which other hosts and clients reach its router
  * @param join the addresses of other hosts; they are only hints
- * @param shards how many shards it asks for
+ * @param profile the options that were given; the host remembers the others
  * @param process the settings that its router and members share
  * @param orphanDelayMillis as in {@link MemberProcess.Settings}
  */
@@ -30,9 +31,7 @@ public record HostSettings(
         Path directory,
         String address,
         List<String> join,
-        String locality,
-        List<String> zones,
-        int shards,
+        HostProfile profile,
         ProcessSettings process,
         StorageLimits storage,
         OplogTruncator.Limits oplog,

@@ -62,8 +62,13 @@ final class ConfigPrinter {
         settings.host().ifPresent(host -> {
             put(root, "host.advertise", host.address());
             put(root, "host.join", host.join());
-            put(root, "host.zones", host.zones());
-            put(root, "host.shards", host.shards());
+            // An omitted option stays omitted, because its default would replace the host's stored value.
+            if (host.profile().zones() != null) {
+                put(root, "host.zones", host.profile().zonesOrDefault());
+            }
+            if (host.profile().shards() != null) {
+                put(root, "host.shards", host.profile().shardsOrDefault());
+            }
         });
         put(root, "net.maxIncomingConnections", settings.maxConns());
         put(root, "processManagement.fork", settings.fork());

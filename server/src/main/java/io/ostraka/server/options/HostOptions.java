@@ -3,6 +3,7 @@ package io.ostraka.server.options;
 import io.ostraka.server.host.HostDirectory;
 import io.ostraka.server.host.HostFile;
 import io.ostraka.server.process.HostName;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;
@@ -18,7 +19,10 @@ import org.jspecify.annotations.NullMarked;
  * @param address at which others reach the host's router
  */
 @NullMarked
-public record HostOptions(String address, List<String> join, String locality, List<String> zones, int shards) {
+public record HostOptions(String address, List<String> join, HostProfile profile) {
+    /** The file keys of the options that a host remembers. */
+    static final List<String> REMEMBERED = List.of("host.locality", "host.zones", "host.shards");
+
     private static final int MAX_PORT = 65_535;
 
     static HostOptions of(Given given, Path directory, int port, Optional<List<String>> bindIps) {
@@ -50,12 +54,22 @@ public record HostOptions(String address, List<String> join, String locality, Li
         if (given.has("auth") && !given.has("keyFile") && !given.has("clusterAuthMode")) {
             throw new OptionError("A host with access control needs --keyFile.");
         }
-        return new HostOptions(
-                address,
-                join,
-                given.value("locality").orElse("").strip(),
-                list(given, "zones"),
-                given.number("shards", 1, 0, HostRow.MAX_MEMBERS - 1));
+        return new HostOptions(address, join, profile(given));
+    }
+
+    /** An empty value asks for the default, unlike an omitted option, which keeps the host's stored value. */
+    private static HostProfile profile(Given given) {
+        List<String> zones = null;
+        if (given.value("zones").isPresent()) {
+            zones = given.values("zones").equals(List.of("")) ? List.of() : list(given, "zones");
+        }
+        Integer shards = null;
+        if (given.value("shards").isPresent()) {
+            shards = given.values("shards").equals(List.of(""))
+                    ? HostProfile.DEFAULT_SHARDS
+                    : given.number("shards", HostProfile.DEFAULT_SHARDS, 0, HostRow.MAX_MEMBERS - 1);
+        }
+        return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards);
     }
 
     /** A list in a YAML file gives several values. */
@@ -94,6 +108,7 @@ public record HostOptions(String address, List<String> join, String locality, Li
     /** A directory that was moved to another machine or port gets no stored address, and is then rejected. */
     private static Optional<String> stored(Path directory, int port) {
         return HostDirectory.read(directory)
+                .filter(file -> file.cluster() != null)
                 .map(HostFile::address)
                 .filter(address -> HostRow.port(address) == port && !HostAddresses.isRemote(address));
     }

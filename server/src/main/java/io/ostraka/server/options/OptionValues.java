@@ -34,6 +34,8 @@ final class OptionValues {
             given.add(option, Boolean.toString(isOn(value, source)));
         } else if (SecurityOptions.isSwitchedOff(option, lower)) {
             return;
+        } else if (value.isBlank() && HostOptions.REMEMBERED.contains(option.key())) {
+            given.add(option, "");
         } else if (value.isBlank() && option.treatment() == Option.Treatment.OBEYED) {
             throw new OptionError(source + " needs a value.");
         } else {

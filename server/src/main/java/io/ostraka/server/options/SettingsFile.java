@@ -139,7 +139,7 @@ final class SettingsFile {
             for (NodeTuple entry : mapping.getValue()) {
                 readNode((key.isEmpty() ? "" : key + ".") + scalar(key, entry.getKeyNode()), entry.getValueNode());
             }
-        } else if (node instanceof SequenceNode list && key.equals("net.bindIp")) {
+        } else if (node instanceof SequenceNode list && (key.equals("net.bindIp") || key.equals("host.zones"))) {
             readScalar(
                     key, list.getValue().stream().map(item -> scalar(key, item)).collect(Collectors.joining(",")));
         } else if (node instanceof SequenceNode list) {

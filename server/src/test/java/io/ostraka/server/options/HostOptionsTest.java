@@ -3,6 +3,7 @@ package io.ostraka.server.options;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.sharding.hosts.HostProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -73,7 +74,9 @@ class HostOptionsTest {
                   keyFile: k
                 """);
         HostOptions expected = new HostOptions(
-                "a.invalid:27017", List.of("a.invalid:27017", "b.invalid:30000"), "", List.of("eu", "ssd"), 2);
+                "a.invalid:27017",
+                List.of("a.invalid:27017", "b.invalid:30000"),
+                new HostProfile(null, List.of("eu", "ssd"), 2));
         assertThat(parse("-f " + file).host()).contains(expected);
 
         Files.writeString(
@@ -81,6 +84,32 @@ class HostOptionsTest {
                 ServerSettings.parse("start", List.of("--data", "d", "-f", file.toString(), "--outputConfig"))
                         .output());
         assertThat(parse("-f " + file).host()).contains(expected);
+    }
+
+    @Test
+    void anOmittedOptionKeepsTheStoredValueAndAnEmptyOneClearsIt() throws IOException {
+        HostProfile stored = new HostProfile("rack1", List.of("eu"), 3);
+        HostProfile cleared = new HostProfile("", List.of(), 1);
+        assertThat(profile("").over(stored)).isEqualTo(stored);
+        assertThat(profile("--shards 0").over(stored)).isEqualTo(new HostProfile("rack1", List.of("eu"), 0));
+        assertThat(profile("--zones= --locality= --shards=").over(stored)).isEqualTo(cleared);
+
+        Path file = Files.writeString(directory.resolve("host.conf"), "host: {zones: [], locality: '', shards: ''}");
+        assertThat(profile("-f " + file)).isEqualTo(cleared);
+        Files.writeString(
+                file,
+                ServerSettings.parse("start", List.of("--data", "d", "-f", file.toString(), "--outputConfig"))
+                        .output());
+        assertThat(profile("-f " + file)).isEqualTo(cleared);
+        Files.writeString(
+                file,
+                ServerSettings.parse("start", List.of("--data", "d", "--outputConfig"))
+                        .output());
+        assertThat(profile("-f " + file)).isEqualTo(HostProfile.OMITTED);
+    }
+
+    private HostProfile profile(String arguments) {
+        return parse(arguments).host().orElseThrow().profile();
     }
 
     @Test

@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed whether {@code removeHost} has completed for this host
  * @param sets the replica sets of which the host has data or must run a member
  * @param changing whether one of those is taking a step, so that the host should report more often
+ * @param profile the host's options as the cluster has stored them; null from config servers of 0.8.0
  */
 @NullMarked
 public record HostOrders(
@@ -27,7 +28,8 @@ public record HostOrders(
         List<String> hosts,
         boolean removed,
         List<Order> sets,
-        boolean changing) {
+        boolean changing,
+        @Nullable HostProfile profile) {
     /**
      * The orders for one replica set.
      *
@@ -96,6 +98,7 @@ public record HostOrders(
                 state.sets().stream()
                         .filter(state::isProgressing)
                         .anyMatch(set ->
-                                orders.stream().anyMatch(order -> order.set().equals(set.name()))));
+                                orders.stream().anyMatch(order -> order.set().equals(set.name()))),
+                HostProfile.of(host));
     }
 }

@@ -14,6 +14,7 @@ import org.jspecify.annotations.Nullable;
  * @param kept the data of former members that the host has not deleted
  * @param spareBytes the free disk space above the reserve
  * @param takenAddresses those on which a member could recently not listen
+ * @param details null from a host of 0.8.0
  */
 @NullMarked
 public record HostReport(
@@ -27,11 +28,19 @@ public record HostReport(
         List<Local> members,
         List<Kept> kept,
         long spareBytes,
-        List<String> takenAddresses) {
+        List<String> takenAddresses,
+        @Nullable Details details) {
     public static final String COMMAND = "_configsvrHostReport";
 
     /** The internal command with which a host's router returns its {@link Identity}. */
     public static final String IDENTIFY = "_ostrakaHost";
+
+    /**
+     * The part of a report that needs config servers of this release.
+     *
+     * @param requested the options that an operator has given, and that the cluster has not stored yet
+     */
+    public record Details(HostProfile requested) {}
 
     /**
      * Who a host is.
@@ -89,6 +98,12 @@ public record HostReport(
 
     /** The directory of a former member, and why it is still there. */
     public record Kept(String set, String directory, String reason) {}
+
+    /** Returns the options that the cluster must store. What it has stored outranks what an older copy of the host remembers. */
+    public HostProfile profile(@Nullable HostProfile stored) {
+        HostProfile remembered = new HostProfile(locality, zones, shards);
+        return details == null ? remembered : details.requested().over(stored).over(remembered);
+    }
 
     Optional<Local> member(String set) {
         return members.stream().filter(member -> member.set().equals(set)).findFirst();

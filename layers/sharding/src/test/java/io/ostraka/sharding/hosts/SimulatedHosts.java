@@ -252,7 +252,8 @@ final class SimulatedHosts {
                 members,
                 List.of(),
                 machine.spareBytes,
-                machine.taken);
+                machine.taken,
+                null);
     }
 
     HostsState state() {

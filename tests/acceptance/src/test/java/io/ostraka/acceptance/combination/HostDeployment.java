@@ -15,6 +15,7 @@ import io.ostraka.server.host.Host;
 import io.ostraka.server.host.HostSettings;
 import io.ostraka.server.host.InitClient;
 import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.wire.transport.FrameBounds;
@@ -64,9 +65,7 @@ final class HostDeployment implements Deployment, AutoCloseable {
                 directory.resolve("host" + port),
                 "127.0.0.1:" + port,
                 routers(),
-                "",
-                List.of(),
-                shards,
+                HostProfile.ofShards(shards),
                 InProcess.settings(port, Optional.empty()),
                 StorageLimits.forCache(64 << 20),
                 OplogTruncator.Limits.DEFAULT,

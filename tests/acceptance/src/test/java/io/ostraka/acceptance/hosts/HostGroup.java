@@ -18,6 +18,7 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.server.process.StartParameters;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.wire.common.ProcessHooks;
@@ -56,7 +57,11 @@ final class HostGroup implements AutoCloseable {
         return directory.resolve(address(host).replace(':', '-'));
     }
 
-    HostSettings settings(int host, Path data, int shards, String... parameters) {
+    HostSettings settings(int host, Path data, int shards) {
+        return settings(host, data, HostProfile.ofShards(shards));
+    }
+
+    HostSettings settings(int host, Path data, HostProfile profile, String... parameters) {
         ProcessSettings process = new ProcessSettings(
                         List.of("127.0.0.1"),
                         0,
@@ -76,9 +81,7 @@ final class HostGroup implements AutoCloseable {
                 data,
                 address(host),
                 IntStream.range(0, 3).mapToObj(this::address).toList(),
-                "",
-                List.of(),
-                shards,
+                profile,
                 process,
                 StorageLimits.forCache(32 << 20),
                 OplogTruncator.Limits.DEFAULT,
@@ -86,7 +89,11 @@ final class HostGroup implements AutoCloseable {
     }
 
     Host start(int host, int shards, String... parameters) {
-        running.put(host, Host.start(settings(host, directory(host), shards, parameters)));
+        return start(host, HostProfile.ofShards(shards), parameters);
+    }
+
+    Host start(int host, HostProfile given, String... parameters) {
+        running.put(host, Host.start(settings(host, directory(host), given, parameters)));
         return get(host);
     }
 

@@ -8,6 +8,7 @@ import io.ostraka.core.file.Durable;
 import io.ostraka.core.time.Ids;
 import io.ostraka.server.host.HostDirectory;
 import io.ostraka.server.host.HostFile;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
@@ -100,7 +101,9 @@ final class HostLayout {
                 Durable.syncParent(Files.move(staging.resolve(member.set()), target));
             }
             HostDirectory.createRestored(
-                    root, new HostFile(host, cluster, null, false, config.set() + "/" + config.address(), hosts, own));
+                    root,
+                    HostFile.restored(
+                            host, cluster, config.set() + "/" + config.address(), hosts, own, HostProfile.OMITTED));
         }
     }
 

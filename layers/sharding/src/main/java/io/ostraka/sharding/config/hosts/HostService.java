@@ -18,6 +18,7 @@ import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.hosts.HostListing;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostPlanner;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostRow.State;
@@ -208,20 +209,19 @@ public final class HostService {
         return Records.encode(HostOrders.to(report, registry.recentState(), catalogId.get(), connectionString.get()));
     }
 
-    /** An emptied host takes the place of its former self, also in a removal that has not completed. */
+    /** An emptied host takes the place and the options of its former self, also in a removal that has not completed. */
     private HostRow rowOf(HostReport report) {
-        State state = registry.host(report.address())
-                .filter(host -> host.hostId().equals(report.hostId()) || host.state() == State.DRAINING)
-                .map(HostRow::state)
-                .orElse(State.ACTIVE);
+        Optional<HostRow> former = registry.host(report.address())
+                .filter(host -> host.hostId().equals(report.hostId()) || host.state() != State.REMOVED);
+        HostProfile profile = report.profile(former.map(HostProfile::of).orElse(null));
         return new HostRow(
                 report.address(),
                 report.hostId(),
                 registry.cluster(),
-                report.locality(),
-                report.zones(),
-                report.shards(),
-                state);
+                profile.localityOrDefault(),
+                profile.zonesOrDefault(),
+                profile.shardsOrDefault(),
+                former.map(HostRow::state).orElse(State.ACTIVE));
     }
 
     private void checkReachable(HostReport report, Operation operation) {
