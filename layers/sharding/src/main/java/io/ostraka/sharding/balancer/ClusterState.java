@@ -4,6 +4,7 @@ import io.ostraka.core.placement.Chunk;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.zones.ZoneRule;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Collections;
@@ -50,7 +51,7 @@ public record ClusterState(List<Shard> shards, List<Collection> collections, Lis
 
         /** Whether chunks of a zone may live here; chunks of no zone may live on any shard that is not dedicated. */
         boolean accepts(Optional<String> zone) {
-            return !draining && zone.map(zones::contains).orElse(!dedicated);
+            return !draining && ZoneRule.allows(zone.map(List::of).orElse(List.of()), ZoneRule.shard(zones, dedicated));
         }
     }
 

@@ -3,6 +3,7 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.sharding.zones.ZoneRule;
 import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
@@ -94,7 +95,12 @@ public record ShardRow(ShardId id, String set, List<String> hosts, boolean drain
 
     /** Whether it may receive the data of a zone, or data that has none. */
     public boolean takes(Optional<String> zone) {
-        return !draining && zone.map(zones()::contains).orElse(!isDedicated());
+        return !draining && mayHold(zone.map(List::of).orElse(List.of()));
+    }
+
+    /** Whether data of these zones may be on it, even if it is draining. */
+    public boolean mayHold(List<String> dataZones) {
+        return ZoneRule.allows(dataZones, ZoneRule.shard(zones(), isDedicated()));
     }
 
     public Optional<String> dedicatedZone() {

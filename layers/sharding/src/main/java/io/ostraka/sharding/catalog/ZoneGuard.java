@@ -41,7 +41,7 @@ public final class ZoneGuard {
                 .filter(zone -> zone.range().overlaps(range))
                 .toList();
         for (Zone zone : zones) {
-            if (!recipient.zones().contains(zone.name())) {
+            if (!recipient.mayHold(List.of(zone.name()))) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
                         "Cannot move data of '%s' to shard '%s': it belongs to zone '%s', and that shard does not. Choose a shard of the zone, or change the zone's ranges first.",
                         collection.namespace(), recipient.id(), zone.name());

@@ -2,6 +2,7 @@ package io.ostraka.sharding.hosts;
 
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
+import io.ostraka.sharding.zones.ZoneRule;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -162,9 +163,7 @@ public final class HostsState {
 
     /** Whether a host names every zone of a replica set that any host names. */
     boolean isInZone(ManagedSet set, Host host) {
-        return set.zones().stream()
-                .filter(namedZones::contains)
-                .allMatch(host.row().zones()::contains);
+        return ZoneRule.allows(set.zones(), ZoneRule.host(host.row().zones(), namedZones));
     }
 
     /** Returns how long the primary has not heard from a member or, failing that, how long the member has been down. */

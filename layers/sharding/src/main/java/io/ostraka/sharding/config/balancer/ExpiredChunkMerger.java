@@ -270,8 +270,7 @@ public final class ExpiredChunkMerger {
             DataSizesReply sizes = survey.replies().get(recipient);
 
             if (shard.draining()
-                    || (shard.isDedicated() && chunkZones.isEmpty())
-                    || !chunkZones.stream().allMatch(zone -> shard.zones().contains(zone.name()))
+                    || !shard.mayHold(chunkZones.stream().map(Zone::name).toList())
                     || sizes == null
                     || sizes.fsyncLocked()) {
                 return false;

@@ -239,7 +239,7 @@ public final class ReshardChunks {
         for (BsonDocument zone : zones) {
             String name = zone.getString("tag").getValue();
             if (ZoneGuard.range(wanted.key, zone).overlaps(range)
-                    && !services.catalog().shard(shard).zones().contains(name)) {
+                    && !services.catalog().shard(shard).mayHold(List.of(name))) {
                 throw INVALID_OPTIONS.because(
                         "shardDistribution assigns a range of zone '%s' to shard '%s', which is not in that zone",
                         name, shard);
@@ -257,7 +257,7 @@ public final class ReshardChunks {
     private List<ShardId> allowed() {
         if (wanted.shards.isEmpty()) {
             return shards.stream()
-                    .filter(shard -> !shard.isDedicated())
+                    .filter(shard -> shard.takes(Optional.empty()))
                     .map(ShardRow::id)
                     .toList();
         }

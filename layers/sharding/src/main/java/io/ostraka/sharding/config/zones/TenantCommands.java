@@ -205,7 +205,7 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                 .filter(row -> row.containsKey(ZoneGuard.FORMER_ZONE))
                 .map(row -> row.getString(ZoneGuard.FORMER_ZONE).getValue())
                 .distinct()
-                .filter(former -> !shard.zones().contains(former))
+                .filter(former -> !shard.mayHold(List.of(former)))
                 .forEach(former ->
                         obstacles.add("the tenant's data belongs to zone '" + former + "', and the shard does not"));
         services.catalog().databases().stream()

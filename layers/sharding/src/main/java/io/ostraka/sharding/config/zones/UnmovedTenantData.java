@@ -90,7 +90,7 @@ final class UnmovedTenantData {
                     .collect(Collectors.groupingBy(
                             zones::get, TreeMap::new, Collectors.mapping(Tenant::value, Collectors.toList())))
                     .forEach((zone, values) -> owners.stream()
-                            .filter(shard -> !catalog.shard(shard).zones().contains(zone))
+                            .filter(shard -> !catalog.shard(shard).mayHold(List.of(zone)))
                             .forEach(shard -> search(namespace, shard, zone, field, values)));
         }
     }

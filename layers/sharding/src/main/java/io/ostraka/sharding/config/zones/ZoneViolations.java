@@ -128,11 +128,11 @@ public record ZoneViolations(ConfigServices services) {
         List<Zone> overlapping =
                 zones.stream().filter(zone -> zone.range().overlaps(range)).toList();
         overlapping.stream()
-                .filter(zone -> !shard.zones().contains(zone.name()))
+                .filter(zone -> !shard.mayHold(List.of(zone.name())))
                 .forEach(zone -> found.add(violation(kind, namespace)
                         .append("zone", new BsonString(zone.name()))
                         .append("shard", name)));
-        if (shard.isDedicated() && !ZoneGuard.covers(overlapping, range)) {
+        if (!shard.mayHold(List.of()) && !ZoneGuard.covers(overlapping, range)) {
             found.add(violation(kind, namespace).append("shard", name));
         }
     }

@@ -78,7 +78,7 @@ public final class Zones {
         for (BsonDocument row : rows) {
             String name = row.getString("tag").getValue();
             List<ShardId> of = new ArrayList<>(shards.stream()
-                    .filter(shard -> !shard.draining() && shard.zones().contains(name))
+                    .filter(shard -> shard.takes(Optional.of(name)))
                     .map(ShardRow::id)
                     .toList());
             if (of.isEmpty()) {
