@@ -13,7 +13,7 @@
   <version>1.0</version>
   <properties>
     <java.version>17</java.version>
-    <ostraka.version>0.8.0</ostraka.version>
+    <ostraka.version>0.9.0</ostraka.version>
   </properties>
   <dependencies>
     <dependency><groupId>org.springframework.boot</groupId><artifactId>spring-boot-starter-data-mongodb</artifactId></dependency>

@@ -1,7 +1,7 @@
 # Run `./ostraka package` on Linux first. The build context is dist/.
 
 FROM debian:12-slim AS unpack
-ARG VERSION=0.8.0
+ARG VERSION=0.9.0
 COPY ostraka-${VERSION}-linux-*.tar.gz /archives/
 RUN mkdir /opt/ostraka \
     && tar -xzf "/archives/ostraka-${VERSION}-linux-$(uname -m).tar.gz" -C /opt/ostraka --strip-components=1

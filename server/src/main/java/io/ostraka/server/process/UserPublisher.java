@@ -4,7 +4,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
@@ -88,9 +87,7 @@ final class UserPublisher {
     }
 
     private boolean publish(Operation operation) {
-        if (!enabled
-                || !member.set().identity().isAttached()
-                || !DataFormat.USER_COPIES.isAllowedIn(member.formatVersion())) {
+        if (!enabled || !member.set().identity().isAttached()) {
             return true;
         }
         long time = changedAt.get();

@@ -8,7 +8,7 @@ import java.util.Properties;
 /** What this program is. */
 public final class Version {
     /** The program's own version. */
-    public static final String PROGRAM = "0.8.0";
+    public static final String PROGRAM = "0.9.0";
 
     private Version() {}
 

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.NO_SUCH_KEY;
 
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
@@ -167,10 +166,10 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
      * Adds the defaults that only the config servers apply. A shard without a copy of {@link #DIRECT_SHARD_ACCESS} must not reject,
      * because it stores no opt-out.
      */
-    ClusterParameters withClusterDefaults(int format) {
-        return DataFormat.DIRECT_ACCESS_REJECTED.isAllowedIn(format) && !set.containsKey(DIRECT_SHARD_ACCESS)
-                ? with(new BsonDocument(DIRECT_SHARD_ACCESS, directShardAccess(true)))
-                : this;
+    ClusterParameters withClusterDefaults() {
+        return set.containsKey(DIRECT_SHARD_ACCESS)
+                ? this
+                : with(new BsonDocument(DIRECT_SHARD_ACCESS, directShardAccess(true)));
     }
 
     public boolean rejectsDirectAccess() {

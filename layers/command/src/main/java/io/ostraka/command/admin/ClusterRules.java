@@ -51,9 +51,9 @@ public record ClusterRules(
         return new ClusterRules(queries, parameters.blocking(writes), analyzers, tenants);
     }
 
-    /** Returns the rules as config servers in the given data format apply them. The result must not be stored. */
-    public ClusterRules withClusterDefaults(int format) {
-        return new ClusterRules(queries, parameters.withClusterDefaults(format), analyzers, tenants);
+    /** Returns the rules as config servers apply them. The result must not be stored. */
+    public ClusterRules withClusterDefaults() {
+        return new ClusterRules(queries, parameters.withClusterDefaults(), analyzers, tenants);
     }
 
     /** The reply of {@code getClusterParameter}. */

@@ -9,28 +9,19 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public enum DataFormat {
-    /** A text index splits words at an apostrophe, except in English. */
-    APOSTROPHE_SPLITTING(11),
-    /** Shards reject direct clients unless the cluster opts out. */
-    DIRECT_ACCESS_REJECTED(11),
-    /** The config servers send user changes to the shards. */
-    USER_COPIES(11),
-    /** A global index keeps {@code _id} unique across shards. */
-    UNIQUE_IDS(11),
-    /** A chunk records that it was split off for its size. */
-    FILLED_CHUNKS(11),
-
-    /** The cluster's rules name tenant fields, zone ranges name tenants, a shard can be dedicated to one, and deleted data can expire. */
-    TENANTS(11);
+    /** Hosts and members compare their histories; a host of 0.8.0 states none. */
+    HOST_HISTORIES(12),
+    /** A database stores the zones of its moved tenants. */
+    TENANT_ZONES(12);
 
     /** The oldest version that this release reads. Data that names no version has this one. */
     public static final int FIRST = 1;
     /** The previous release's version, and the oldest that this release writes. Older data is raised to it. */
-    public static final int FLOOR = 10;
+    public static final int FLOOR = 11;
     /** The release that has introduced {@link #FLOOR}. */
-    public static final String FLOOR_RELEASE = "0.7.0";
+    public static final String FLOOR_RELEASE = "0.8.0";
     /** The newest version that this release reads and writes. */
-    public static final int LATEST = 11;
+    public static final int LATEST = 12;
 
     private final int since;
 
@@ -59,8 +50,8 @@ public enum DataFormat {
     public static void checkPeer(String peer, int version) {
         if (version < FLOOR) {
             throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
-                    "This release needs data format %d, but %s has format %d. Upgrade the deployment to %s and run setFeatureCompatibilityVersion first, or stop every process and start each member of this release with --upgrade.",
-                    FLOOR, peer, version, FLOOR_RELEASE);
+                    "This release needs data format %d, but %s has an older one. Upgrade the deployment to %s and run setFeatureCompatibilityVersion first, or stop every process and start each member of this release with --upgrade.",
+                    FLOOR, peer, FLOOR_RELEASE);
         }
     }
 }

@@ -155,7 +155,7 @@ public final class CollectionWriter {
             if (!index.isId()) {
                 entry = entry.withIndex(new IndexEntry(
                         primary.nextIdent(index),
-                        StoredFormat.assignKeyRules(snapshots, entry, index),
+                        StoredFormat.assignKeyRules(entry, index),
                         IndexEntry.State.READY,
                         0));
             }

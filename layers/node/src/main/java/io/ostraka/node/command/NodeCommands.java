@@ -181,7 +181,6 @@ public final class NodeCommands {
         all.addAll(new ClusterSettingsCommands(
                         member.rules(),
                         !member.settings().guard().equals(PlacementGuard.OPEN),
-                        member::formatVersion,
                         member.erasure()::check,
                         member::upgradeFormat)
                 .all(command -> StateGate.of(command, member.set())));

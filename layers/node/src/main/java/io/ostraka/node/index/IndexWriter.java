@@ -220,10 +220,7 @@ public final class IndexWriter {
                 DefinitionLimit.check(snapshots.catalog(), definition.toDocument());
                 IndexEntry.State state = empty ? IndexEntry.State.READY : IndexEntry.State.BUILDING;
                 IndexEntry index = new IndexEntry(
-                        primary.nextIdent(definition),
-                        StoredFormat.assignKeyRules(snapshots, entry, definition),
-                        state,
-                        0);
+                        primary.nextIdent(definition), StoredFormat.assignKeyRules(entry, definition), state, 0);
                 changes.catalog(new CatalogChange.PutIndex(entry.ident(), index));
                 changes.command(
                         namespace,
@@ -261,7 +258,7 @@ public final class IndexWriter {
         DefinitionLimit.check(snapshots.catalog(), definition.toDocument());
         IndexEntry index = new IndexEntry(
                 primary.nextIdent(definition),
-                StoredFormat.assignKeyRules(snapshots, collection, definition),
+                StoredFormat.assignKeyRules(collection, definition),
                 IndexEntry.State.READY,
                 0);
         changes.catalog(new CatalogChange.PutIndex(collection.ident(), index));

@@ -75,7 +75,7 @@ public final class StoredRules implements QueryRules {
     private synchronized ClusterRules remember(ClusterRules stored) {
         PlacementGuard guard = member.settings().guard();
         boolean ofConfigServer = !guard.isOfShard() && !guard.equals(PlacementGuard.OPEN);
-        ClusterRules effective = ofConfigServer ? stored.withClusterDefaults(member.formatVersion()) : stored;
+        ClusterRules effective = ofConfigServer ? stored.withClusterDefaults() : stored;
         known = new Known(effective, now());
         return effective;
     }

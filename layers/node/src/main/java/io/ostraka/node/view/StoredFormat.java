@@ -28,16 +28,14 @@ public final class StoredFormat {
     }
 
     /**
-     * Assigns a new index the newest enabled hash function and tokenization. A collection keeps its hash function. A unique
+     * Assigns a new index the newest hash function and tokenization. A collection keeps its hash function. A unique
      * index keeps the first tokenization, so that its documents do not become duplicates in a migration or restore.
      */
-    public static IndexDefinition assignKeyRules(
-            Snapshots snapshots, CollectionEntry collection, IndexDefinition index) {
-        int format = read(snapshots);
+    public static IndexDefinition assignKeyRules(CollectionEntry collection, IndexDefinition index) {
         return index.assignHash(collection.hashVersion().orElse(HashVersion.V2))
                 .withTokenization(
                         index.uniqueness() == IndexDefinition.Uniqueness.NONE
-                                ? Tokenization.forFormat(format)
+                                ? Tokenization.APOSTROPHES
                                 : Tokenization.LATIN);
     }
 }

@@ -1,6 +1,5 @@
 package io.ostraka.query.text;
 
-import io.ostraka.core.format.DataFormat;
 import org.jspecify.annotations.NullMarked;
 
 /** How a text index derives words from strings. An index keeps the rules of the data format in which it was created. */
@@ -12,10 +11,6 @@ public enum Tokenization {
     UNICODE,
     /** Also ends a word at an apostrophe, except in English. */
     APOSTROPHES;
-
-    public static Tokenization forFormat(int format) {
-        return DataFormat.APOSTROPHE_SPLITTING.isAllowedIn(format) ? APOSTROPHES : UNICODE;
-    }
 
     public boolean foldsUnicode() {
         return this != LATIN;

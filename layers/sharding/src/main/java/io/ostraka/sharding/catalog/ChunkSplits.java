@@ -4,7 +4,6 @@ import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.STALE_EPOCH;
 
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.Namespace;
@@ -82,13 +81,11 @@ public final class ChunkSplits {
         List<ChunkRow> parts = new ArrayList<>();
         BsonDocument from = old.min();
         long version = placement.highest().asLong();
-        boolean filled =
-                bySize && DataFormat.FILLED_CHUNKS.isAllowedIn(catalog.store().formatVersion());
         for (int i = 0; i <= points.size(); i++) {
             BsonDocument to = i < points.size() ? points.get(i) : old.max();
             ChunkRow part = old.part(i == 0 ? old.id() : catalog.ids().objectId(), key, from, to, ++version);
             // Users may yet split the highest chunk in advance.
-            parts.add(part.filled(filled && !Arrays.equals(part.range().max(), key.highest())));
+            parts.add(part.filled(bySize && !Arrays.equals(part.range().max(), key.highest())));
             from = to;
         }
         String namespace = placement.row().namespace().toString();

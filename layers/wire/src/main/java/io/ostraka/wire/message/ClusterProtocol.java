@@ -7,14 +7,14 @@ import io.ostraka.core.time.Ids;
  * What processes of one cluster say to each other before anything else.
  *
  * <pre>
- * { _ostrakaHello: 1, v: 1, nonce }      →  { nonce, proof: HMAC(key, "server" ‖ client's nonce ‖ server's nonce) }
+ * { _ostrakaHello: 1, v: 1, maxFormat, nonce }  →  { nonce, proof: HMAC(key, "server" ‖ client's nonce ‖ server's nonce) }
  * { _ostrakaProve: 1, proof: HMAC(key, "client" ‖ server's nonce ‖ client's nonce), exclusive }  →  { ok: 1 }
  * </pre>
  *
  * When both processes have credentials, the client proves itself first, with each of its keys or with its TLS certificate:
  *
  * <pre>
- * { _ostrakaHello: 1, v: 1, nonce, secured: true }         →  { nonce, secured: true }
+ * { _ostrakaHello: 1, v: 1, maxFormat, nonce, secured: true }  →  { nonce, secured: true }
  * { _ostrakaProve: 1, proofs: [client proof], exclusive }  →  { proof: server proof with the matching key }
  * { _ostrakaProve: 1, x509: true, exclusive }              →  { ok: 1 }
  * </pre>
@@ -82,9 +82,6 @@ public final class ClusterProtocol {
 
     /** The newest data format of the sender of the first message, which identifies its release. */
     public static final String MAX_FORMAT = "maxFormat";
-
-    /** A peer that sends no {@link #MAX_FORMAT} counts as 0.7.0. */
-    public static final int UNSTATED_MAX_FORMAT = 10;
 
     /** Requests a salt for the key in the first message, and carries it in the reply. */
     public static final String SALT = "salt";

@@ -73,7 +73,7 @@ final class ClusterHandshake {
                     "the connecting process",
                     body.get(ClusterProtocol.MAX_FORMAT) instanceof BsonInt32 format
                             ? format.getValue()
-                            : ClusterProtocol.UNSTATED_MAX_FORMAT);
+                            : DataFormat.FIRST);
             clientNonce = bytes(body, "nonce");
             serverNonce = ClusterProtocol.nonce(ids);
             secured = key.mode().isPresent() && BsonBoolean.TRUE.equals(body.get(ClusterProtocol.SECURED));

@@ -33,7 +33,14 @@ class ClusterHandshakeTest {
     }
 
     @Test
-    void thePreviousReleaseNeedNotStateItsFormat() {
-        assertThat(answer(hello()).get("proof")).isNotNull();
+    void aPeerThatStatesNoFormatIsRejected() {
+        assertThatThrownBy(() -> answer(hello())).hasMessageContaining("needs data format " + DataFormat.FLOOR);
+    }
+
+    @Test
+    void thePreviousReleaseIsAccepted() {
+        assertThat(answer(hello().put(ClusterProtocol.MAX_FORMAT, DataFormat.FLOOR))
+                        .get("proof"))
+                .isNotNull();
     }
 }

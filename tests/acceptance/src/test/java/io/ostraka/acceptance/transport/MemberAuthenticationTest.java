@@ -10,6 +10,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.ManualClock;
 import io.ostraka.server.options.OptionError;
@@ -79,6 +80,7 @@ class MemberAuthenticationTest {
             for (boolean secured : List.of(true, false)) {
                 RawDocument hello = new RawBuilder()
                         .put(ClusterProtocol.HELLO, 1)
+                        .put(ClusterProtocol.MAX_FORMAT, DataFormat.LATEST)
                         .put("v", 1)
                         .put("nonce", new BsonBinary(new byte[ClusterProtocol.NONCE]))
                         .put(ClusterProtocol.SECURED, secured)

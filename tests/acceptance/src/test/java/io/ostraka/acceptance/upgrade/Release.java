@@ -20,7 +20,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 public enum Release {
-    V0_7_0("ab891a8f", 10),
+    V0_8_0("8f023f1f", 11),
     CURRENT("HEAD", DataFormat.LATEST);
 
     private static final String EXTRACT = "git -C ../.. archive \"$1\" | tar -x -C \"$2\"";

@@ -1,7 +1,7 @@
 package io.ostraka.acceptance.upgrade;
 
 import static io.ostraka.acceptance.upgrade.Release.CURRENT;
-import static io.ostraka.acceptance.upgrade.Release.V0_7_0;
+import static io.ostraka.acceptance.upgrade.Release.V0_8_0;
 
 import com.mongodb.client.MongoClients;
 import io.ostraka.acceptance.histories.Paced;
@@ -20,7 +20,7 @@ import org.junit.jupiter.api.io.TempDir;
 /** The default suite's rolling upgrade, from the latest release. {@link RollbackTest} rolls a whole cluster. */
 @Timeout(value = 5, unit = TimeUnit.MINUTES, threadMode = Timeout.ThreadMode.SEPARATE_THREAD)
 class ReplicaSetUpgradeTest {
-    private static final Release LATEST = V0_7_0;
+    private static final Release LATEST = V0_8_0;
     private static final int WRITES_PER_STEP = 30;
 
     private final DocumentHistory history = new DocumentHistory("d", 1);

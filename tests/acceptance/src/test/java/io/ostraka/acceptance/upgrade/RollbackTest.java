@@ -84,7 +84,7 @@ class RollbackTest {
 
     @Test
     void aClusterRollsForwardAndBackWithoutLosingAWrite() {
-        Release release = Release.V0_7_0;
+        Release release = Release.V0_8_0;
         about = release + ", seed " + seed;
         System.out.println(about);
         config = cluster.startConfigServers(nCopies(TestSize.ofLong(2, 3), release));

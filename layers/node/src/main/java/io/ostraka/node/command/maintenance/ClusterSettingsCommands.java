@@ -11,12 +11,10 @@ import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.request.cluster.FeatureCompatibilityRequest;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.node.member.StoredRules;
 import java.util.List;
 import java.util.function.Consumer;
-import java.util.function.IntSupplier;
 import java.util.function.UnaryOperator;
 import org.bson.BsonDocument;
 
@@ -26,17 +24,14 @@ public final class ClusterSettingsCommands {
 
     private final StoredRules rules;
     private final boolean inCluster;
-    private final IntSupplier format;
     private final Consumer<ClusterParameters> retentionCheck;
 
     public ClusterSettingsCommands(
             StoredRules rules,
             boolean inCluster,
-            IntSupplier format,
             Consumer<ClusterParameters> retentionCheck,
             Consumer<Operation> formatUpgrade) {
         this.retentionCheck = retentionCheck;
-        this.format = format;
         this.rules = rules;
         this.inCluster = inCluster;
 
@@ -83,9 +78,6 @@ public final class ClusterSettingsCommands {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cluster parameter %s applies only to a sharded cluster. Set it through a router.", name);
         }
-        if (name.equals(ClusterParameters.DELETED_DATA_RETENTION)) {
-            DataFormat.TENANTS.require(name, format.getAsInt());
-        }
         boolean retains = name.equals(ClusterParameters.DELETED_DATA_RETENTION)
                 || name.equals(ClusterParameters.SNAPSHOT_HISTORY);
         return change(
@@ -100,7 +92,6 @@ public final class ClusterSettingsCommands {
     }
 
     private BsonDocument configureTenants(TenantFields.Change wanted, Operation operation) {
-        DataFormat.TENANTS.require("configureTenants", format.getAsInt());
         return change(now -> now.with(wanted), operation);
     }
 

@@ -391,7 +391,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
     }
 
     private boolean wantsUniqueIds(Request request) {
-        return request.uniqueIds.orElse(true) && uniqueIds.isAllowed();
+        return request.uniqueIds.orElse(true);
     }
 
     /** Returns the collection's current shard, then the others that can receive chunks. */

@@ -6,7 +6,6 @@ import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.transaction.GlobalIndexRequests.CreateEntriesRequest;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.IdHash;
 import io.ostraka.core.placement.Namespace;
@@ -43,21 +42,10 @@ public final class UniqueIds implements IdUniqueness {
 
     @Override
     public void check(Optional<Boolean> option, Namespace namespace, boolean timeSeries) {
-        if (!option.orElse(false)) {
-            return;
-        }
-        if (!isAllowed()) {
-            throw ErrorCode.INCOMPATIBLE_SERVER_VERSION.because(
-                    "uniqueIds needs data format 11. Finish the upgrade with setFeatureCompatibilityVersion.");
-        }
-        if (timeSeries) {
+        if (timeSeries && option.orElse(false)) {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Time series '%s' cannot have unique _id values. Omit uniqueIds.", namespace);
         }
-    }
-
-    boolean isAllowed() {
-        return DataFormat.UNIQUE_IDS.isAllowedIn(services.store().formatVersion());
     }
 
     @Override
@@ -67,7 +55,7 @@ public final class UniqueIds implements IdUniqueness {
     }
 
     private boolean isWanted(CollectionRow collection, ShardKey key, Optional<Boolean> option) {
-        return option.orElse(!collection.allowsRepeatedIds()) && isAllowed() && collection.needsIdIndex(key);
+        return option.orElse(!collection.allowsRepeatedIds()) && collection.needsIdIndex(key);
     }
 
     @Override

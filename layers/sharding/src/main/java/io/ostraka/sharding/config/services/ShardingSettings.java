@@ -88,7 +88,7 @@ public final class ShardingSettings {
         return store.get(ClusterCatalog.SETTINGS, new BsonString(ClusterRules.ID))
                 .map(ClusterRules::of)
                 .orElse(ClusterRules.NONE)
-                .withClusterDefaults(store.formatVersion())
+                .withClusterDefaults()
                 .parameters();
     }
 
