@@ -30,7 +30,8 @@ final class ProcessAccess implements AutoCloseable {
 
     ProcessAccess(ProcessSettings settings) {
         this.settings = settings;
-        parameters = new AuthParameters(settings.key()::acceptsCertificate);
+        parameters = new AuthParameters(
+                settings.key()::acceptsCertificate, settings.host().isPresent());
     }
 
     /** Returns the given server parameters and those of authentication. */

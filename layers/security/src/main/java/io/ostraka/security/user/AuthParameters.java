@@ -21,14 +21,22 @@ public final class AuthParameters {
 
     private final Map<Scram, Integer> iterations = new ConcurrentHashMap<>();
     private volatile List<String> mechanisms = SUPPORTED;
-    private volatile boolean localhostException = true;
+    private volatile boolean localhostException;
     private volatile long failureDelayMillis = 100;
     private volatile long userCacheSeconds = 2;
 
     private final Predicate<String> memberSubjects;
+    private final boolean onHost;
 
-    /** Takes the test for certificate subjects that authenticate as cluster members. */
-    public AuthParameters(Predicate<String> memberSubjects) {
+    /**
+     * Creates the default parameters.
+     *
+     * @param memberSubjects the test for certificate subjects that authenticate as cluster members
+     * @param onHost whether the server belongs to a host, whose new members are open to connections before they have users
+     */
+    public AuthParameters(Predicate<String> memberSubjects, boolean onHost) {
+        this.onHost = onHost;
+        localhostException = !onHost;
         this.memberSubjects = memberSubjects;
     }
 
@@ -60,7 +68,7 @@ public final class AuthParameters {
     public List<Parameter> all() {
         return List.of(
                 Parameter.fixed("authSchemaVersion", SCHEMA_VERSION),
-                Parameter.flag("enableLocalhostAuthBypass", true, value -> localhostException = value),
+                Parameter.flag("enableLocalhostAuthBypass", !onHost, this::setLocalhostException),
                 Parameter.number(
                         "authFailedDelayMs", failureDelayMillis, 0, 5_000, value -> failureDelayMillis = value),
                 Parameter.number(
@@ -76,6 +84,14 @@ public final class AuthParameters {
                         () -> new BsonArray(
                                 mechanisms.stream().map(BsonString::new).toList()),
                         this::setMechanisms));
+    }
+
+    private void setLocalhostException(boolean enabled) {
+        if (enabled && onHost) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "enableLocalhostAuthBypass cannot be enabled on a host. 'ostraka init' creates the first user.");
+        }
+        localhostException = enabled;
     }
 
     private Parameter iterationCount(String name, Scram scram) {
