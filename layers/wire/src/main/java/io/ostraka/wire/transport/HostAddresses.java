@@ -1,5 +1,6 @@
 package io.ostraka.wire.transport;
 
+import java.net.Inet4Address;
 import java.net.InetAddress;
 import java.net.NetworkInterface;
 import java.net.SocketException;
@@ -7,6 +8,7 @@ import java.net.UnknownHostException;
 import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Builds and compares addresses of the form {@code host:port}. */
@@ -54,6 +56,49 @@ public final class HostAddresses {
         return resolve(address).stream().anyMatch(ip -> !isRemote(ip));
     }
 
+    /** Whether an address resolves to at most one address of each IP version, and only to this machine's interfaces. */
+    public static boolean namesOnlyThisMachine(String address) {
+        return namesOnlyThisMachine(resolve(address));
+    }
+
+    static boolean namesOnlyThisMachine(List<InetAddress> resolved) {
+        return !resolved.isEmpty() && !isShared(resolved) && resolved.stream().noneMatch(HostAddresses::isRemote);
+    }
+
+    /** Whether a name has several addresses of one IP version, as in a DNS round robin. */
+    private static boolean isShared(List<InetAddress> resolved) {
+        long ipv4 = resolved.stream().filter(Inet4Address.class::isInstance).count();
+        return ipv4 > 1 || resolved.size() - ipv4 > 1;
+    }
+
+    /**
+     * Returns an address for each machine behind a name. If there can be several, each has the form {@code name/ip:port},
+     * for which {@link Sockets} connects to the IP address and expects the name in the certificate.
+     */
+    public static List<String> endpoints(String address) {
+        return endpoints(address, resolve(address));
+    }
+
+    static List<String> endpoints(String address, List<InetAddress> resolved) {
+        if (!isShared(resolved)) {
+            return List.of(address);
+        }
+        return resolved.stream()
+                .map(ip -> host(address) + "/" + of(ip.getHostAddress(), Integer.parseInt(port(address))))
+                .toList();
+    }
+
+    /** Returns the {@code host:port} to connect to for one of the {@link #endpoints}. */
+    public static String target(String endpoint) {
+        return endpoint.substring(endpoint.indexOf('/') + 1);
+    }
+
+    /** Returns the {@code host:port} from which one of the {@link #endpoints} was resolved. */
+    public static String origin(String endpoint) {
+        int slash = endpoint.indexOf('/');
+        return slash < 0 ? endpoint : endpoint.substring(0, slash) + ":" + port(endpoint);
+    }
+
     private static boolean isRemote(InetAddress ip) {
         try {
             return !ip.isLoopbackAddress() && !ip.isAnyLocalAddress() && NetworkInterface.getByInetAddress(ip) == null;
@@ -69,7 +114,7 @@ public final class HostAddresses {
 
     private static List<InetAddress> resolve(String address) {
         try {
-            return List.of(InetAddress.getAllByName(host(address)));
+            return Stream.of(InetAddress.getAllByName(host(address))).distinct().toList();
         } catch (UnknownHostException unknown) {
             return List.of();
         }

@@ -37,7 +37,6 @@ public final class Sockets implements Transport {
         if (colon <= 0) {
             throw new IOException("'" + address + "' is not an address of the form host:port");
         }
-        String host = address.substring(0, colon).replace("[", "").replace("]", "");
         int port;
         try {
             port = Integer.parseInt(address, colon + 1, address.length(), 10);
@@ -50,14 +49,18 @@ public final class Sockets implements Transport {
         Socket socket = new Socket();
         try {
             int timeoutMillis = Math.clamp(within.toMillis(), 1, Integer.MAX_VALUE);
-            socket.connect(new InetSocketAddress(host, port), timeoutMillis);
+            socket.connect(new InetSocketAddress(bareHost(HostAddresses.target(address)), port), timeoutMillis);
             SocketLink link = new SocketLink(socket, bounds, clock, tls);
-            link.negotiateAsClient(host, timeoutMillis);
+            link.negotiateAsClient(bareHost(HostAddresses.origin(address)), timeoutMillis);
             return link;
         } catch (IOException | RuntimeException failed) {
             socket.close();
             throw failed;
         }
+    }
+
+    private static String bareHost(String address) {
+        return HostAddresses.host(address).replace("[", "").replace("]", "");
     }
 
     /**
