@@ -22,7 +22,7 @@ final class InitCommand {
         InitClient client = InitOptions.parse(arguments);
         BsonDocument cluster;
         try (ServerLog _ = ServerLog.quiet(console.err())) {
-            cluster = client.run();
+            cluster = client.run(console.err()::println);
         }
         List<String> hosts = cluster.getArray("hosts").stream()
                 .map(host -> text(host, "host"))

@@ -3,25 +3,38 @@ package io.ostraka.server.host;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.LocalConnection;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.server.process.MemberProcess;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
+import io.ostraka.wire.transport.HostAddresses;
+import java.io.IOException;
+import java.io.UncheckedIOException;
+import java.nio.file.Files;
+import java.nio.file.Path;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.HashSet;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
+import java.util.StringJoiner;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /** Creates a cluster on this host, for {@code ostraka init}. A repeated command finishes an interrupted one. Thread-safe. */
 @NullMarked
@@ -30,10 +43,21 @@ final class ClusterInit {
     static final String COMMAND = "_ostrakaInit";
 
     static final String PASSWORD = "pwd";
+    static final String ABSENT_HOSTS = "absentHosts";
     static final String JOINING = "joining";
     static final String CONFIG_SET = "config";
 
+    private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
+
+    private record Request(Optional<String> password, List<String> absentHosts) {
+        static Request parse(Fields fields) {
+            List<String> absent = fields.array(ABSENT_HOSTS).stream()
+                    .map(address -> address.asString().getValue())
+                    .toList();
+            return new Request(fields.string(PASSWORD), absent);
+        }
+    }
 
     private final Host host;
     private final AtomicBoolean running = new AtomicBoolean();
@@ -46,23 +70,75 @@ final class ClusterInit {
         return running.get();
     }
 
+    /**
+     * Whether an init has begun a cluster that has never been usable. Such a host neither serves clients nor reports, so its
+     * cluster gets no shard. A host of 0.8.0 did report, and then has a catalog ID.
+     */
+    boolean isUnfinished() {
+        HostFile file = host.directory().file();
+        return file.initializing() && file.catalogId() == null;
+    }
+
+    /** Gives up an unfinished cluster if a host of {@code --join} has a finished one. Returns whether it did. */
+    boolean abandonForOtherCluster(Operation operation) {
+        if (running.get() || !hasOtherCluster(operation) || !running.compareAndSet(false, true)) {
+            return false;
+        }
+        try {
+            if (!isUnfinished()) {
+                return false;
+            }
+            host.member(CONFIG_SET).ifPresent(HostedMember::stop);
+            // The files move first, so that they never open as a member of the other cluster.
+            Path folder = HostDirectory.member(host.directory().root(), CONFIG_SET);
+            if (Files.exists(folder)) {
+                String name = host.settings().process().ids().objectId().toHexString();
+                host.kept().take(CONFIG_SET, folder, name, false);
+            }
+            host.directory()
+                    .update(file -> HostFile.empty(file.address()).given(HostProfile.OMITTED.over(file.profile())));
+            host.forget(CONFIG_SET);
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_012_540,
+                    "An 'ostraka init' on this host was interrupted. The host now joins the cluster that --join names.");
+            return true;
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        } finally {
+            running.set(false);
+        }
+    }
+
+    private boolean hasOtherCluster(Operation operation) {
+        String own = host.directory().file().cluster();
+        for (Peers.Answer answer : host.peers().identify(host.hints(), operation)) {
+            HostReport.Identity identity = answer.identity();
+            if (identity != null && identity.configServers() != null && !Objects.equals(identity.cluster(), own)) {
+                return true;
+            }
+        }
+        return false;
+    }
+
     Command<?> command() {
-        return CommandSpec.internal(COMMAND, CommandRequirements.Kind.CONTROL, fields -> fields.string(PASSWORD))
-                .handle((password, operation) -> {
+        return CommandSpec.internal(COMMAND, CommandRequirements.Kind.CONTROL, Request::parse)
+                .handle((request, operation) -> {
                     // The flag is set before the other hosts are asked, so that two inits cannot both miss each other.
                     if (!running.compareAndSet(false, true)) {
                         throw ErrorCode.CONFLICTING_OPERATION_IN_PROGRESS.because(
                                 "Another 'ostraka init' is running on this host.");
                     }
                     try {
-                        return run(password, operation);
+                        return run(request, operation);
                     } finally {
                         running.set(false);
                     }
                 });
     }
 
-    private BsonDocument run(Optional<String> password, Operation operation) {
+    private BsonDocument run(Request request, Operation operation) {
+        Optional<String> password = request.password();
         HostFile file = host.directory().file();
         if (file.cluster() != null && !file.initializing()) {
             throw ErrorCode.ALREADY_INITIALIZED.because("Host %s already belongs to a cluster.", file.address());
@@ -71,7 +147,7 @@ final class ClusterInit {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Host %s has access control, so init needs --rootPasswordFile.", file.address());
         }
-        Set<String> joining = checkOthersAreEmpty(operation);
+        Set<String> joining = checkOthersAreEmpty(request.absentHosts(), operation);
         String address = HostRow.memberAddresses(file.address()).getFirst();
         host.directory()
                 .update(current -> current.cluster() != null
@@ -98,8 +174,9 @@ final class ClusterInit {
         return new BsonDocument(JOINING, new BsonInt32(joining.size()));
     }
 
-    /** Returns the IDs of the hosts that reply, with this one. */
-    private Set<String> checkOthersAreEmpty(Operation operation) {
+    /** Returns the IDs of the hosts that reply, with this one. Throws {@code NodeNotFound} if a repeated request may succeed. */
+    private Set<String> checkOthersAreEmpty(List<String> absentHosts, Operation operation) {
+        List<Peers.Answer> silent = new ArrayList<>();
         Set<String> ids = new HashSet<>(Set.of(host.directory().hostId()));
         for (Peers.Answer answer : host.peers().identify(host.hints(), operation)) {
             HostReport.Identity identity = answer.identity();
@@ -119,10 +196,39 @@ final class ClusterInit {
                         answer.address(),
                         identity.initializing()
                                 ? "is creating one. If that was interrupted, run init on that host"
-                                : "already belongs to one");
+                                : "already belongs to one" + howToJoin());
+            }
+            if (error != null
+                    && !absentHosts.contains(HostAddresses.origin(answer.address()))
+                    && !absentHosts.contains(HostAddresses.target(answer.address()))) {
+                silent.add(answer);
             }
         }
+        if (!silent.isEmpty()) {
+            throw silence(silent, absentHosts);
+        }
         return ids;
+    }
+
+    private String howToJoin() {
+        return host.directory().file().initializing() && !isUnfinished()
+                ? ". An earlier init has left a cluster on this host that may hold data. To join the other one, keep this"
+                        + " host's directory, and start it with a new one"
+                : ". This host joins it without init";
+    }
+
+    private static CommandException silence(List<Peers.Answer> silent, List<String> absentHosts) {
+        Set<String> option = new LinkedHashSet<>(absentHosts);
+        StringJoiner reasons = new StringJoiner(", ");
+        for (Peers.Answer answer : silent) {
+            option.add(HostAddresses.target(answer.address()));
+            reasons.add(answer.address() + " ("
+                    + Objects.requireNonNull(answer.error()).getMessage() + ")");
+        }
+        return ErrorCode.NODE_NOT_FOUND.because(
+                "Cannot create a cluster, because hosts of --join do not reply and may belong to one: %s. Start them, and"
+                        + " repeat init. Only if they hold no data, add --absentHosts %s.",
+                reasons, String.join(",", option));
     }
 
     private MemberProcess awaitConfigServer(Operation operation) {

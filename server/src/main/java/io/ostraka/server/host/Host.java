@@ -55,7 +55,7 @@ public final class Host implements AutoCloseable {
     private static final String OTHER_CLUSTER =
             "The config servers at the addresses that this host knows belong to another cluster. Start its own, or start this host with an empty directory.";
     private static final String INIT_UNFINISHED =
-            "The creation of this cluster has not finished. If it was interrupted, repeat 'ostraka init' on this host.";
+            "The creation of this cluster has not finished. If it was interrupted, repeat 'ostraka init' on this host, or start a host of --join that has a cluster.";
 
     /** What a client may run on a host that has no cluster. */
     private static final Set<String> WITHOUT_CLUSTER = Set.of(
@@ -137,7 +137,7 @@ public final class Host implements AutoCloseable {
             }
         });
         router.router().dispatcher().gateClientsWith((command, _, _, execution) -> {
-            if (directory.file().cluster() == null && !WITHOUT_CLUSTER.contains(command)) {
+            if ((directory.file().cluster() == null || init.isUnfinished()) && !WITHOUT_CLUSTER.contains(command)) {
                 throw ErrorCode.NOT_YET_INITIALIZED.because(
                         "This host has not joined a cluster. Run 'ostraka init' to create one, or see the host's log.");
             }
@@ -152,7 +152,9 @@ public final class Host implements AutoCloseable {
         }
         router.router().health().add(this::problem);
         router.router().health().setRestartCheck(this::whyNotRestartable);
-        startStoredMembers();
+        if (!init.isUnfinished()) {
+            startStoredMembers();
+        }
         room.measure();
         tasks.task("host-room").onPlatformThread().every(Duration.ofSeconds(1), _ -> room.measure());
         reporting.start(Trigger.NOW, reporter);
@@ -379,9 +381,7 @@ public final class Host implements AutoCloseable {
     }
 
     List<String> hints() {
-        return settings.join().stream()
-                .filter(hint -> !hint.equals(settings.address()))
-                .toList();
+        return JoinHints.resolve(settings);
     }
 
     Optional<HostOrders> orders() {
@@ -402,6 +402,10 @@ public final class Host implements AutoCloseable {
 
     ServerGroup servers() {
         return servers;
+    }
+
+    ClusterInit init() {
+        return init;
     }
 
     Peers peers() {

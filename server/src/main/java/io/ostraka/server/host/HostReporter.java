@@ -75,6 +75,9 @@ final class HostReporter implements Task.Step {
 
     @Override
     public Trigger run(Operation operation) {
+        if (host.init().isUnfinished() && !host.init().abandonForOtherCluster(operation)) {
+            return Trigger.after(INTERVAL);
+        }
         try {
             String servers = Optional.ofNullable(configServers)
                     .or(() -> Optional.ofNullable(directory.file().configServers()))

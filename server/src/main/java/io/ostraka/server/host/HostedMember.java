@@ -389,6 +389,12 @@ final class HostedMember {
         return TimeUnit.NANOSECONDS.toMillis(clock.nanos() - nanos);
     }
 
+    /** Stops this member for good, and leaves its files. */
+    void stop() {
+        stopTasks();
+        close();
+    }
+
     void stopTasks() {
         tasks.close();
     }

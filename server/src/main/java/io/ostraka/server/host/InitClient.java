@@ -8,48 +8,104 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.client.ClusterClient;
 import java.time.Duration;
+import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
+import java.util.function.Predicate;
+import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
-/** Asks a host to create a cluster, and waits until the hosts that are running have formed it. */
+/**
+ * Asks a host to create a cluster, and waits until the hosts that are running have formed it.
+ *
+ * @param absentHosts the hosts of {@code --join} that need not reply, because the operator knows that they hold no data
+ * @param patience how long to wait for the host, and then for the others of its {@code --join}; positive
+ */
 @NullMarked
-public record InitClient(String host, SecuritySettings security, Optional<String> rootPassword) {
-    private static final long START_MILLIS = 30_000;
+public record InitClient(
+        String host,
+        SecuritySettings security,
+        Optional<String> rootPassword,
+        List<String> absentHosts,
+        Duration patience) {
+    public static final Duration DEFAULT_PATIENCE = Duration.ofSeconds(30);
+
     private static final long REQUEST_MILLIS = 60_000;
     private static final long SETTLE_MILLIS = 120_000;
     private static final Duration POLL_INTERVAL = Duration.ofMillis(200);
 
+    /** A shorter wait is usual when a script has just started the hosts, so it is not reported. */
+    private static final long QUIET_MILLIS = 3_000;
+
+    /** A busy host can need longer for a handshake than servers allow each other. */
+    private static final ClientLimits LIMITS = ClientLimits.DEFAULT.withTimeouts(DEFAULT_PATIENCE);
+
+    public InitClient(String host, SecuritySettings security, Optional<String> rootPassword) {
+        this(host, security, rootPassword, List.of(), DEFAULT_PATIENCE);
+    }
+
     /** Returns the reply of {@code listHosts}, once it says {@code settled} or after two minutes. */
     public BsonDocument run() {
-        try (ClusterClient client = security.newClient()) {
-            awaitHost(client);
+        return run(_ -> {});
+    }
+
+    /** Runs as {@link #run()} does, and passes the reason for each long wait to {@code waiting}. */
+    public BsonDocument run(Consumer<String> waiting) {
+        try (ClusterClient client = security.newClient(LIMITS)) {
+            awaitHost(client, waiting);
             BsonDocument command = new BsonDocument(ClusterInit.COMMAND, new BsonInt32(1));
             rootPassword.ifPresent(password -> command.append(ClusterInit.PASSWORD, new BsonString(password)));
-            return awaitSettled(
-                    client, call(client, command).getInt32(ClusterInit.JOINING).getValue());
+            if (!absentHosts.isEmpty()) {
+                command.append(
+                        ClusterInit.ABSENT_HOSTS,
+                        new BsonArray(absentHosts.stream().map(BsonString::new).toList()));
+            }
+            BsonDocument reply = retry(
+                    () -> call(client, command),
+                    error -> error.code() == ErrorCode.NODE_NOT_FOUND || ClusterClient.wasNotSent(error),
+                    _ -> waiting.accept("Waiting for the other hosts of --join."));
+            return awaitSettled(client, reply.getInt32(ClusterInit.JOINING).getValue());
         }
     }
 
     /** A script runs init right after starting the hosts. */
-    private void awaitHost(ClusterClient client) {
-        Deadline deadline = Deadline.in(Clock.SYSTEM, START_MILLIS);
+    private void awaitHost(ClusterClient client, Consumer<String> waiting) {
+        try {
+            var _ = retry(
+                    () -> call(client, new BsonDocument(HostReport.IDENTIFY, new BsonInt32(1))),
+                    error -> error.code() == ErrorCode.HOST_UNREACHABLE || error.code() == ErrorCode.NETWORK_TIMEOUT,
+                    error -> waiting.accept("Waiting for the host: " + error.getMessage()));
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.COMMAND_NOT_FOUND) {
+                throw e.withMessage(host + " is not a host. Name the --port of a process of 'ostraka start'.");
+            }
+            throw e.withMessage("Cannot reach the host " + host + ": " + e.getMessage()
+                    + ". It must be running, with the same key and TLS settings as init.");
+        }
+    }
+
+    private BsonDocument retry(
+            Supplier<BsonDocument> request, Predicate<CommandException> retryable, Consumer<CommandException> report) {
+        Deadline deadline = Deadline.in(Clock.SYSTEM, patience.toMillis());
+        Deadline quiet = Deadline.in(Clock.SYSTEM, QUIET_MILLIS);
         while (true) {
             try {
-                var _ = call(client, new BsonDocument(HostReport.IDENTIFY, new BsonInt32(1)));
-                return;
+                return request.get();
             } catch (CommandException e) {
-                if (e.code() == ErrorCode.COMMAND_NOT_FOUND) {
-                    throw e.withMessage(host + " is not a host. Name the --port of a process of 'ostraka start'.");
+                if (!retryable.test(e) || deadline.hasPassed()) {
+                    throw e;
                 }
-                if (!ClusterClient.wasRefused(e) || deadline.hasPassed()) {
-                    throw e.withMessage("Cannot reach the host " + host + ": " + e.getMessage()
-                            + ". It must be running, with the same key and TLS settings as init.");
+                if (quiet.hasPassed()) {
+                    report.accept(e);
+                    quiet = Deadline.never(Clock.SYSTEM);
                 }
             }
             Clock.SYSTEM.pause(POLL_INTERVAL.toNanos());

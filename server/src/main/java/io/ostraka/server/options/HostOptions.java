@@ -30,10 +30,7 @@ public record HostOptions(String address, List<String> join, HostProfile profile
             throw new OptionError("A host uses --port and the " + HostRow.MAX_MEMBERS
                     + " ports above it, so it must be from 1 to " + (MAX_PORT - HostRow.MAX_MEMBERS) + ".");
         }
-        List<String> join = list(given, "join").stream()
-                .map(host -> address(given.source("join"), host))
-                .distinct()
-                .toList();
+        List<String> join = addresses(given, "join");
         String address = given.value("advertise")
                 .map(text -> advertised(given.source("advertise"), text, port))
                 .or(() -> stored(directory, port))
@@ -70,6 +67,14 @@ public record HostOptions(String address, List<String> join, HostProfile profile
                     : given.number("shards", HostProfile.DEFAULT_SHARDS, 0, HostRow.MAX_MEMBERS - 1);
         }
         return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards);
+    }
+
+    /** Returns the checked addresses that an option lists. */
+    static List<String> addresses(Given given, String flag) {
+        return list(given, flag).stream()
+                .map(host -> address(given.source(flag), host))
+                .distinct()
+                .toList();
     }
 
     /** A list in a YAML file gives several values. */
@@ -109,16 +114,20 @@ public record HostOptions(String address, List<String> join, HostProfile profile
     private static Optional<String> stored(Path directory, int port) {
         return HostDirectory.read(directory)
                 .filter(file -> file.cluster() != null)
+                .filter(file -> file.cluster() != null)
                 .map(HostFile::address)
                 .filter(address -> HostRow.port(address) == port && !HostAddresses.isRemote(address));
     }
 
     private static String guess(List<String> join, int port, Optional<List<String>> bindIps) {
-        List<String> own = join.stream()
-                .filter(host -> HostRow.port(host) == port && HostAddresses.isLocal(host))
-                .toList();
-        if (!own.isEmpty()) {
-            return own.getFirst();
+        String shared = null;
+        for (String hint : join) {
+            if (HostRow.port(hint) == port && HostAddresses.isLocal(hint)) {
+                if (HostAddresses.namesOnlyThisMachine(hint)) {
+                    return hint;
+                }
+                shared = hint;
+            }
         }
         String name = bindIps.map(ips -> ips.stream()
                         .min(Comparator.comparing(HostAddresses::isLoopbackHost))
@@ -131,6 +140,10 @@ public record HostOptions(String address, List<String> join, HostProfile profile
                                         .map(HostAddresses::host)
                                         .orElse("localhost")
                                 : "*");
+        if (shared != null && isWildcard(name)) {
+            throw new OptionError("The name " + HostAddresses.host(shared) + " in --join has several addresses, so it"
+                    + " cannot be this host's own. Give its own name or address with --advertise.");
+        }
         return HostAddresses.of(isWildcard(name) ? HostName.local() : name, port)
                 .toLowerCase(Locale.ROOT);
     }

@@ -17,11 +17,12 @@ public final class InitOptions {
             Options:
               --keyFile           the key with which the hosts were started
               --rootPasswordFile  a file with the password of the first user, root
+              --absentHosts       the hosts of --join that are down and hold no data; init refuses unless all others reply
               --config            a host's configuration file, from which the key and TLS settings are read
               --tlsMode, --tlsCertificateKeyFile, --tlsCAFile, --clusterAuthMode and the other TLS options, as for a host
             """;
 
-    private static final String OWN_FLAGS = "(tls|ssl).*|keyFile|clusterAuthMode|rootPasswordFile|config";
+    private static final String OWN_FLAGS = "(tls|ssl).*|keyFile|clusterAuthMode|rootPasswordFile|absentHosts|config";
 
     private InitOptions() {}
 
@@ -49,6 +50,8 @@ public final class InitOptions {
         return new InitClient(
                 HostOptions.address("init", arguments.getFirst()),
                 security.load(),
-                passwordFile.map(AssemblyOptions::readPassword));
+                passwordFile.map(AssemblyOptions::readPassword),
+                HostOptions.addresses(given, "absentHosts"),
+                InitClient.DEFAULT_PATIENCE);
     }
 }

@@ -19,6 +19,10 @@ public final class OptionTable {
     private static final String FILE = "options.tsv";
     private static final List<Option> OPTIONS = List.copyOf(read());
 
+    /** No server takes this option, so it is not in the file. */
+    private static final Option ABSENT_HOSTS =
+            new Option("absentHosts", "", Option.Takes.VALUES, Option.Treatment.OBEYED, Option.Programs.START, "");
+
     private final String program;
     private final Map<String, Option> byFlag = new LinkedHashMap<>();
     private final Map<String, Option> byKey = new LinkedHashMap<>();
@@ -26,6 +30,9 @@ public final class OptionTable {
     /** @param program {@code mongod}, {@code mongos}, {@code start} or {@code init} */
     public OptionTable(String program) {
         this.program = program;
+        if (program.equals("init")) {
+            byFlag.put(ABSENT_HOSTS.flag(), ABSENT_HOSTS);
+        }
         for (Option option : OPTIONS) {
             if (option.programs().include(program)
                     || (program.equals("init") && option.flag().equals("rootPasswordFile"))) {

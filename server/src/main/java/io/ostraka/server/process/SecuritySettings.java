@@ -62,12 +62,16 @@ public record SecuritySettings(
 
     /** Creates a client with a member's credentials, for a command line tool. The caller closes it. */
     public ClusterClient newClient() {
+        return newClient(ClientLimits.DEFAULT);
+    }
+
+    public ClusterClient newClient(ClientLimits limits) {
         return new ClusterClient(new ClusterClient.Parts(
                 new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM, tls),
                 key.orElse(ProcessSettings.OPEN_KEY),
                 new HybridClock(Clock.SYSTEM),
                 Clock.SYSTEM,
                 Ids.system(),
-                ClientLimits.DEFAULT));
+                limits));
     }
 }

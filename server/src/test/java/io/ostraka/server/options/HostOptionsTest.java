@@ -121,4 +121,11 @@ class HostOptionsTest {
         assertThatThrownBy(() -> InitOptions.parse(List.of("a", "--shards", "2")))
                 .hasMessageContaining("not of init");
     }
+
+    @Test
+    void initTakesTheAddressesOfAbsentHosts() {
+        assertThat(InitOptions.parse(List.of("a", "--absentHosts", "B,c:30000")).absentHosts())
+                .containsExactly("b:27017", "c:30000");
+        assertThatThrownBy(() -> parse("--absentHosts b")).hasMessageContaining("Unrecognised option");
+    }
 }

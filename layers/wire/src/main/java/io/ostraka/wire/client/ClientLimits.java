@@ -27,4 +27,9 @@ public record ClientLimits(
     public ClientLimits {
         Check.that(connectionsPerPeer > 0, "two processes need a connection to talk");
     }
+
+    /** Returns these limits with another timeout for connecting and for a heartbeat. */
+    public ClientLimits withTimeouts(Duration timeout) {
+        return new ClientLimits(connectionsPerPeer, exclusivePerPeer, platformReaders, timeout, silence, timeout);
+    }
 }

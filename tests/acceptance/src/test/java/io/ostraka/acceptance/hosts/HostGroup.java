@@ -101,9 +101,19 @@ final class HostGroup implements AutoCloseable {
         return running.get(host);
     }
 
+    /** Creates a cluster, and names the hints that are not running as absent. */
     void init(int host) {
-        assertThat(InitClient.isSettled(new InitClient(address(host), SECURITY, Optional.of("secret")).run()))
+        List<String> absent = IntStream.range(0, 3)
+                .filter(hint -> !running.containsKey(hint))
+                .mapToObj(this::address)
+                .toList();
+        assertThat(InitClient.isSettled(
+                        initClient(host, absent, InitClient.DEFAULT_PATIENCE).run()))
                 .isTrue();
+    }
+
+    InitClient initClient(int host, List<String> absent, Duration patience) {
+        return new InitClient(address(host), SECURITY, Optional.of("secret"), absent, patience);
     }
 
     void stop(Integer... hosts) {

@@ -120,7 +120,9 @@ class HostLifecycleTest {
         start(0);
         Path password = Files.writeString(directory.resolve("password"), "secret");
         ChildProcess init = ChildProcess.launch(
-                _ -> true, ("init " + address(0) + " --rootPasswordFile " + password + security).split(" ", -1));
+                _ -> true,
+                ("init " + address(0) + " --absentHosts " + address(1) + " --rootPasswordFile " + password + security)
+                        .split(" ", -1));
         Awaiting.await(
                 PATIENCE,
                 () -> init.output().contains("Connect to") || init.output().contains("ostraka:"));
