@@ -127,6 +127,7 @@ public final class ShardingSpecs {
     public static final CommandSpec<Fields> REJOIN_CLUSTER =
             CommandSpec.of("rejoinCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
     public static final CommandSpec<Fields> REMOVE_HOST = CommandSpec.of("removeHost", admin("removeShard", WRITE));
+    public static final CommandSpec<Fields> UNBIND_ZONE = CommandSpec.of("unbindZone", admin("removeShard", WRITE));
     public static final CommandSpec<Fields> REMOVE_SHARD =
             CommandSpec.of("removeShard", admin("removeShard", WRITE), "removeshard");
     public static final CommandSpec<Fields> REMOVE_SHARD_FROM_ZONE =

@@ -55,6 +55,7 @@ public enum NamespaceKind {
                     "transactionParts",
                     "transactions" -> INTERNAL;
             case "actionlog",
+                    "boundZones",
                     "changelog",
                     "chunkDeletions",
                     "chunks",
@@ -73,6 +74,7 @@ public enum NamespaceKind {
                     "replicaSets",
                     "reshardingOperations",
                     "shards",
+                    "tenantZones",
                     "userAdoptions",
                     "version",
                     "zoneDepartures" -> SHARDING;

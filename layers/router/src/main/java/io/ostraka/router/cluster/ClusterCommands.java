@@ -50,6 +50,7 @@ public final class ClusterCommands {
                 new ForwardedCommand(services, ShardingSpecs.MOVE_RANGE, Target.MIGRATION, false),
                 new ForwardedCommand(services, ShardingSpecs.REFINE_COLLECTION_SHARD_KEY, Target.COLLECTION, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_HOST, Target.OTHER, true),
+                new ForwardedCommand(services, ShardingSpecs.UNBIND_ZONE, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.REMOVE_SHARD_FROM_ZONE, Target.OTHER, true),
                 new ForwardedCommand(services, ShardingSpecs.RESHARD_COLLECTION, Target.COLLECTION, true),

@@ -8,6 +8,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.TreeSet;
+import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.Document;
@@ -99,6 +100,8 @@ record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, bool
                         || erasedBefore.getOrDefault(new ShardId(Replies.text(each, "shard")), 0L)
                                 <= each.getDateTime("leftAt").getValue())
                 .toList();
-        return new Document("violations", left).append("missingShards", violations.get("missingShards"));
+        return new Document("violations", left)
+                .append("missingShards", violations.get("missingShards"))
+                .append("missingHosts", violations.getArray("missingHosts", new BsonArray()));
     }
 }

@@ -103,6 +103,11 @@ public record ShardRow(ShardId id, String set, List<String> hosts, boolean drain
         return ZoneRule.allows(dataZones, ZoneRule.shard(zones(), isDedicated()));
     }
 
+    /** Whether the history and the files of a zone's former data may be on it. A dedication does not matter for those. */
+    public boolean mayKeepHistory(String zone) {
+        return ZoneRule.allows(List.of(zone), ZoneRule.shard(tags(), false));
+    }
+
     public Optional<String> dedicatedZone() {
         return isDedicated()
                 ? Optional.of(

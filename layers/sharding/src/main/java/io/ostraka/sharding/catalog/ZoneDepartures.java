@@ -3,7 +3,6 @@ package io.ostraka.sharding.catalog;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
 import java.util.List;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
@@ -23,9 +22,9 @@ public final class ZoneDepartures {
     /** Returns the changes for data of these zones that is leaving a shard now. */
     static List<CatalogStore.Change> of(
             ClusterCatalog catalog, Namespace namespace, Stream<String> zones, ShardId from) {
-        Set<String> allowed = catalog.shard(from).tags();
+        ShardRow shard = catalog.shard(from);
         return zones.distinct()
-                .filter(zone -> !allowed.contains(zone))
+                .filter(zone -> !shard.mayKeepHistory(zone))
                 .<CatalogStore.Change>map(zone -> new CatalogStore.Change.Put(
                         COLLECTION,
                         new BsonDocument(

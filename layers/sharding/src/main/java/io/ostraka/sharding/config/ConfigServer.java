@@ -374,7 +374,7 @@ public final class ConfigServer implements AutoCloseable {
         all.addAll(new BalancerCommands(services, balancer, moves, loads, blockers).all());
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
-        all.add(new ZoneViolations(services).command());
+        all.add(new ZoneViolations(services, hosts::settledState).command());
         all.addAll(new TenantCommands(services, zones, balancer::wake).all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());

@@ -10,6 +10,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,7 +31,7 @@ public final class HostListing {
     public HostListing(HostsState state, Map<String, String> rejections) {
         this.state = state;
         this.rejections = rejections;
-        sets = state.sets().stream()
+        sets = Stream.concat(state.sets().stream(), state.unrecorded().stream())
                 .filter(ManagedSet::isLive)
                 .sorted(Comparator.comparing(ManagedSet::name))
                 .toList();
@@ -45,14 +46,25 @@ public final class HostListing {
                 .toList();
         List<Document> described = sets.stream().map(this::describe).toList();
         reportMissingCopies();
-        Document reply = new Document("hosts", hosts).append("replicaSets", described);
+        reportZonesWithoutHosts();
+        Document reply = new Document("hosts", hosts).append("replicaSets", hosts.isEmpty() ? List.of() : described);
         return hosts.isEmpty()
                 ? reply
                 : reply.append(
                                 "survivesHostLoss",
                                 !sets.isEmpty() && sets.stream().allMatch(this::survivesHostLoss))
                         .append("settled", !sets.isEmpty() && sets.stream().allMatch(this::isSettled))
+                        .append("externalShards", externalShards())
+                        .append("boundZones", List.copyOf(state.boundZones()))
                         .append("problems", problems);
+    }
+
+    private List<Document> externalShards() {
+        return state.externalShards().stream()
+                .map(shard -> new Document("name", shard.name())
+                        .append("members", shard.members())
+                        .append("zones", shard.zones()))
+                .toList();
     }
 
     private boolean survivesHostLoss(ManagedSet set) {
@@ -74,7 +86,6 @@ public final class HostListing {
         HostRow row = host.row();
         HostReport report = host.report();
         List<ManagedSet> held = state.setsOn(row);
-        List<HostReport.Kept> kept = report == null ? List.of() : report.kept();
         if (!host.isUp() && host.isActive()) {
             problem(
                     "hostAway",
@@ -111,14 +122,7 @@ public final class HostListing {
                         LIST);
             }
         }
-        // Data that waits for a third voter goes by itself, and the missing voter is reported.
-        kept.stream()
-                .filter(data -> !data.reason().isEmpty())
-                .forEach(data -> problem(
-                        "keptData",
-                        row.address() + " keeps data of a former member of " + data.set(),
-                        data.reason() + " Delete " + data.directory() + " once you no longer need it.",
-                        LIST));
+        host.kept().forEach(kept -> reportKept(row, kept));
         return new Document("host", row.address())
                 .append("state", !host.isActive() ? "draining" : host.isUp() ? "up" : "away")
                 .append("silentSeconds", host.silenceMillis() / 1_000)
@@ -143,7 +147,25 @@ public final class HostListing {
                                 .toList())
                 .append(
                         "keptData",
-                        kept.stream().map(HostReport.Kept::directory).toList());
+                        host.kept().stream().map(HostReport.Kept::directory).toList());
+    }
+
+    /** A copy without a reason is deleted once its replica set has three voters, so it is a problem only if that cannot happen. */
+    private void reportKept(HostRow host, HostReport.Kept kept) {
+        String title = host.address() + " keeps data of a former member of " + kept.set();
+        if (!kept.reason().isEmpty()) {
+            problem(
+                    "keptData",
+                    title,
+                    kept.reason() + " Delete " + kept.directory() + " once you no longer need it.",
+                    LIST);
+        } else if (sets.stream().anyMatch(set -> set.name().equals(kept.set()) && lacksHosts(set))) {
+            problem(
+                    "keptData",
+                    title,
+                    kept.directory() + " stays until " + kept.set() + " has three voters, which needs more hosts.",
+                    ADD_HOST);
+        }
     }
 
     private Document describe(ManagedSet set) {
@@ -166,6 +188,9 @@ public final class HostListing {
                     "No host has the data of " + set.name(),
                     "The cluster does not recreate it. Start its hosts on their original directories, or restore a backup. See docs/runbooks/rejoin.md.",
                     LIST);
+        }
+        if (view.isEmpty() && state.unrecorded().contains(set)) {
+            problem("shardNotStarted", "No host runs " + set.name(), whyNotStarted(set), LIST);
         }
         Optional<String> blocker = state.leading(set).map(HostReport.Leading::blocker);
         ManagedSet.Step step = set.step();
@@ -200,16 +225,38 @@ public final class HostListing {
         return described;
     }
 
-    private void reportMissingCopies() {
-        List<String> names = sets.stream()
-                .filter(set -> set.state() == State.ACTIVE
-                        && set.step() == null
-                        && set.members().size() < ManagedSet.VOTERS)
-                .filter(set -> state.view(set)
+    private static String whyNotStarted(ManagedSet set) {
+        return set.name() + " has not started at " + String.join(", ", set.members())
+                + ", which may have its only copy. Start that host on its data directory, with that port free.";
+    }
+
+    private void reportZonesWithoutHosts() {
+        for (String zone : state.boundZones()) {
+            if (state.hostsNaming(zone).isEmpty()
+                    && sets.stream().anyMatch(set -> set.zones().contains(zone))) {
+                problem(
+                        "zoneWithoutHosts",
+                        "No host names the zone " + zone,
+                        "The zone stays bound to hosts, so its shards get no new members. Start a host with --zones "
+                                + zone + ", or unbind the zone to allow its data on every host.",
+                        "db.adminCommand(" + new Document("unbindZone", zone).toJson() + ")");
+            }
+        }
+    }
+
+    /** Whether a replica set has fewer than three voters, and cannot grow. */
+    private boolean lacksHosts(ManagedSet set) {
+        return set.state() == State.ACTIVE
+                && set.step() == null
+                && set.members().size() < ManagedSet.VOTERS
+                && state.view(set)
                         .filter(view -> !new SetPlanner(state, loads, set, view).canGrow())
-                        .isPresent())
-                .map(ManagedSet::name)
-                .toList();
+                        .isPresent();
+    }
+
+    private void reportMissingCopies() {
+        List<String> names =
+                sets.stream().filter(this::lacksHosts).map(ManagedSet::name).toList();
         if (!names.isEmpty()) {
             problem(
                     "tooFewCopies",
@@ -228,6 +275,9 @@ public final class HostListing {
 
     private Optional<String> blocker(ManagedSet set, HostRow host) {
         HostReport.Leading primary = state.leading(set).orElse(null);
+        if (primary == null && state.unrecorded().contains(set)) {
+            return Optional.of(whyNotStarted(set));
+        }
         if (primary == null) {
             return Optional.of(set.name() + " has no primary; see docs/runbooks/lost-majority.md if that lasts.");
         }

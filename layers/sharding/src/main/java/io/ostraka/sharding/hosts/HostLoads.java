@@ -36,6 +36,7 @@ final class HostLoads {
                 }
             }
         }
+        state.unrecorded().forEach(set -> set.members().forEach(this::use));
         sets.forEach(this::add);
     }
 

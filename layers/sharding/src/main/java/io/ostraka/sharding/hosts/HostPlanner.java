@@ -5,6 +5,7 @@ import io.ostraka.sharding.hosts.HostsState.Host;
 import io.ostraka.sharding.hosts.ManagedSet.State;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -63,8 +64,10 @@ public final class HostPlanner {
                 .toList();
         Set<String> known = sets.stream().map(ManagedSet::name).collect(Collectors.toSet());
         // After a restore, a shard is recorded only once its host has joined and it has a primary.
+        Set<String> awaited = new HashSet<>(formerNames);
+        state.unrecorded().forEach(set -> awaited.add(set.name()));
         long unrecorded = state.shards().keySet().stream()
-                .filter(name -> !known.contains(name) && (formerNames.contains(name) || isReported(name)))
+                .filter(name -> !known.contains(name) && awaited.contains(name))
                 .count();
         long missing = Math.min(
                         present.stream().mapToInt(host -> host.row().shards()).sum(),
@@ -95,12 +98,6 @@ public final class HostPlanner {
         }
     }
 
-    private boolean isReported(String name) {
-        return state.hosts().stream()
-                .flatMap(host -> host.members().stream())
-                .anyMatch(member -> member.set().equals(name));
-    }
-
     private String unusedName(Set<String> formerNames) {
         Set<String> used = sets.stream().map(ManagedSet::name).collect(Collectors.toSet());
         return IntStream.iterate(0, number -> number + 1)
@@ -108,7 +105,7 @@ public final class HostPlanner {
                 .filter(name -> !used.contains(name)
                         && !formerNames.contains(name)
                         && !state.shards().containsKey(name)
-                        && !isReported(name))
+                        && !state.isReported(name))
                 .findFirst()
                 .orElseThrow();
     }

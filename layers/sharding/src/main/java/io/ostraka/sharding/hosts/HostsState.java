@@ -3,6 +3,7 @@ package io.ostraka.sharding.hosts;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.zones.ZoneRule;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
@@ -14,6 +15,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
+import java.util.TreeSet;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -59,27 +62,45 @@ public final class HostsState {
         List<HostReport.Local> members() {
             return report == null ? List.of() : report.members();
         }
+
+        List<HostReport.Kept> kept() {
+            return report == null ? List.of() : report.kept();
+        }
     }
+
+    /**
+     * A document of {@code config.shards}.
+     *
+     * @param set the name of its replica set
+     * @param hasStarted whether it has had a primary at these members; false at first after a restore
+     * @param takenOver whether an operator has rejoined it from a copy that no host runs
+     */
+    public record Shard(
+            String name, String set, List<String> zones, List<String> members, boolean hasStarted, boolean takenOver) {}
 
     private final String cluster;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Host> byMember = new HashMap<>();
     private final Map<String, HostReport.Leading> leading = new HashMap<>();
-    private final Set<String> namedZones = new HashSet<>();
+    private final Set<String> boundZones;
     private final List<ManagedSet> sets;
-    private final Map<String, List<String>> shards;
+    private final List<ManagedSet> unrecorded = new ArrayList<>();
+    private final List<Shard> allShards;
+    private final List<Shard> externalShards = new ArrayList<>();
+    private final Map<String, List<String>> shards = new HashMap<>();
     private final long replaceAfterMillis;
 
-    /** {@code shards} holds the zones of each shard of the cluster, by the name of its replica set. */
     public HostsState(
             String cluster,
             List<Host> all,
             List<ManagedSet> sets,
-            Map<String, List<String>> shards,
+            List<Shard> allShards,
+            Set<String> boundZones,
             long replaceAfterMillis) {
         this.cluster = cluster;
         this.sets = List.copyOf(sets);
-        this.shards = Map.copyOf(shards);
+        this.allShards = List.copyOf(allShards);
+        this.boundZones = new TreeSet<>(boundZones);
         this.replaceAfterMillis = replaceAfterMillis;
         Comparator<HostReport.Leading> newer = Comparator.comparingInt(
                         (HostReport.Leading each) -> each.view().version())
@@ -87,13 +108,29 @@ public final class HostsState {
         for (Host host : all) {
             hosts.put(host.address(), host);
             HostRow.memberAddresses(host.address()).forEach(member -> byMember.put(member, host));
-            if (!host.isRemoved()) {
-                namedZones.addAll(host.row().zones());
-            }
             for (HostReport.Local member : host.members()) {
                 if (host.isUp() && member.leading() != null) {
                     leading.merge(member.set(), member.leading(), (a, b) -> newer.compare(a, b) < 0 ? b : a);
                 }
+            }
+        }
+        Set<String> recorded = new HashSet<>();
+        sets.forEach(set -> recorded.add(set.name()));
+        for (Shard shard : allShards) {
+            if (shard.takenOver()) {
+                externalShards.add(shard);
+                continue;
+            }
+            shards.put(shard.set(), shard.zones());
+            if (recorded.contains(shard.set())) {
+                continue;
+            }
+            if (!shard.hasStarted()
+                    || isReported(shard.set())
+                    || shard.members().stream().anyMatch(byMember::containsKey)) {
+                unrecorded.add(ManagedSet.unrecorded(shard, cluster));
+            } else {
+                externalShards.add(shard);
             }
         }
     }
@@ -114,8 +151,41 @@ public final class HostsState {
         return sets;
     }
 
+    /** Returns the shards that belong on hosts but are not among {@link #sets}, because no host has reported their primary yet. */
+    List<ManagedSet> unrecorded() {
+        return Collections.unmodifiableList(unrecorded);
+    }
+
+    /** Returns the zones of each shard that has not been taken over, by the name of its replica set. */
     Map<String, List<String>> shards() {
-        return shards;
+        return Collections.unmodifiableMap(shards);
+    }
+
+    List<Shard> allShards() {
+        return allShards;
+    }
+
+    /** Returns the shards that an operator runs outside the hosts. */
+    List<Shard> externalShards() {
+        return Collections.unmodifiableList(externalShards);
+    }
+
+    boolean isReported(String set) {
+        return hosts.values().stream()
+                .flatMap(host -> host.members().stream())
+                .anyMatch(member -> member.set().equals(set));
+    }
+
+    public Set<String> boundZones() {
+        return Collections.unmodifiableSet(boundZones);
+    }
+
+    /** Returns the addresses of the hosts that name a zone and have not been removed. */
+    public List<String> hostsNaming(String zone) {
+        return hosts.values().stream()
+                .filter(host -> !host.isRemoved() && host.row().zones().contains(zone))
+                .map(Host::address)
+                .toList();
     }
 
     long replaceAfterMillis() {
@@ -135,7 +205,7 @@ public final class HostsState {
 
     /** Returns the live replica sets that have, or are about to have, a member on a host. */
     public List<ManagedSet> setsOn(HostRow host) {
-        return sets.stream()
+        return Stream.concat(sets.stream(), unrecorded.stream())
                 .filter(set -> set.assigned().stream().anyMatch(member -> isOn(member, host)))
                 .toList();
     }
@@ -161,9 +231,13 @@ public final class HostsState {
                 .isPresent();
     }
 
-    /** Whether a host names every zone of a replica set that any host names. */
+    /** Whether a copy of a replica set may be on a host. */
     boolean isInZone(ManagedSet set, Host host) {
-        return ZoneRule.allows(set.zones(), ZoneRule.host(host.row().zones(), namedZones));
+        return allows(set.zones(), host);
+    }
+
+    boolean allows(List<String> zones, Host host) {
+        return ZoneRule.allows(zones, ZoneRule.host(host.row().zones(), boundZones));
     }
 
     /** Returns how long the primary has not heard from a member or, failing that, how long the member has been down. */

@@ -62,6 +62,12 @@ public record ManagedSet(
     /** The one change that a replica set is making. */
     public record Step(Reason reason, MemberChange change) {}
 
+    /** Describes a shard that has no document yet. The result must not be stored. */
+    static ManagedSet unrecorded(HostsState.Shard shard, String cluster) {
+        return new ManagedSet(
+                shard.set(), cluster, false, State.GROWING, null, null, shard.zones(), shard.members(), 0, null, null);
+    }
+
     ManagedSet withState(State next) {
         return new ManagedSet(name, cluster, config, next, founder, home, zones, members, steps, step, avoid);
     }

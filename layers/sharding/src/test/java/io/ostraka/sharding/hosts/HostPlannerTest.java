@@ -181,6 +181,80 @@ class HostPlannerTest {
         assertThat(problems()).isEmpty();
     }
 
+    private List<String> violations() {
+        return new MisplacedCopies(cluster.state(), Map.of())
+                .violations().stream()
+                        .map(each -> each.get("kind") + " " + each.get("shard") + " " + each.get("host"))
+                        .toList();
+    }
+
+    @Test
+    void aZoneStaysBoundWithoutHostsUntilItIsUnbound() {
+        start(2);
+        Machine eu = start(1, "eu").getFirst();
+        eu.clearZones();
+        cluster.settle();
+        assertThat(cluster.sets.get("shard2").members()).map(cluster::machineOf).containsExactly(eu);
+        assertThat(problems()).contains("zoneWithoutHosts", "memberOutsideZone");
+        assertThat(violations()).containsExactly("member shard2 h2:100");
+
+        cluster.boundZones.clear();
+        cluster.settle();
+        assertThat(voters()).containsExactly(3);
+        assertThat(problems()).isEmpty();
+        assertThat(violations()).isEmpty();
+    }
+
+    @Test
+    void aKeptCopyOfAShardWithOneVoterIsAProblemAndOutsideItsZoneAViolation() {
+        Machine plain = start(1).getFirst();
+        start(1, "eu");
+        cluster.shards.put("shard0", List.of("eu"));
+        assertThat(violations()).containsExactly("member shard0 h0:100");
+
+        plain.kept = List.of(new HostReport.Kept("shard0", "kept/shard0/1", ""));
+        cluster.settle();
+        assertThat(violations()).containsExactly("keptData shard0 h0:100");
+        assertThat(problems()).containsExactly("keptData", "tooFewCopies");
+
+        plain.muted = true;
+        cluster.shards.remove("shard0");
+        assertThat(violations()).containsExactly("keptData shard0 h0:100");
+    }
+
+    @Test
+    void aRestoredShardThatHasNotStartedIsReportedAndKeepsItsHost() {
+        Machine holder = start(4).getLast();
+        String member = HostRow.memberAddresses(holder.row.address()).getLast();
+        cluster.unplacedShards.add(new HostsState.Shard("a", "a", List.of(), List.of(member), false, false));
+        holder.row = holder.row.with(HostRow.State.DRAINING);
+        cluster.settle();
+
+        assertThat(holder.row.state()).isEqualTo(HostRow.State.DRAINING);
+        assertThat(new HostListing(cluster.state(), Map.of()).blockers(holder.row))
+                .singleElement()
+                .asString()
+                .startsWith("a has not started at " + member);
+    }
+
+    @Test
+    void everyShardIsListed() {
+        start(3);
+        cluster.unplacedShards.add(new HostsState.Shard("added", "rs", List.of(), List.of("x:1"), true, false));
+        assertThat(listed().getList("externalShards", Document.class))
+                .extracting(shard -> shard.get("name"))
+                .containsExactly("added");
+        assertThat(listed()).containsEntry("settled", true);
+
+        cluster.unplacedShards.add(new HostsState.Shard("late", "late", List.of(), List.of("y:101"), false, false));
+        start(1);
+        assertThat(listed().getList("replicaSets", Document.class))
+                .extracting(set -> set.get("name"))
+                .containsExactly("config", "late", "shard0", "shard1", "shard2");
+        assertThat(problems()).containsExactly("shardNotStarted");
+        assertThat(listed()).containsEntry("settled", false).containsEntry("survivesHostLoss", false);
+    }
+
     @Test
     void theNameOfARemovedShardIsNotUsedAgain() {
         start(3);

@@ -33,6 +33,7 @@ final class SimulatedHosts {
         boolean running = true;
         long spareBytes = Long.MAX_VALUE;
         List<String> taken = List.of();
+        List<HostReport.Kept> kept = List.of();
 
         /** Cut off from the config servers only. */
         boolean muted;
@@ -40,6 +41,11 @@ final class SimulatedHosts {
         final Map<String, Copy> copies = new TreeMap<>();
         private HostReport report;
         private int reportedAt;
+
+        void clearZones() {
+            row = new HostRow(
+                    row.address(), row.hostId(), CLUSTER, row.locality(), List.of(), row.shards(), row.state());
+        }
 
         void wipe() {
             copies.clear();
@@ -71,6 +77,8 @@ final class SimulatedHosts {
     final Map<String, Machine> machines = new TreeMap<>();
     final Map<String, ManagedSet> sets = new TreeMap<>();
     final Map<String, List<String>> shards = new TreeMap<>();
+    final List<HostsState.Shard> unplacedShards = new ArrayList<>();
+    final Set<String> boundZones = new TreeSet<>();
     private final Map<String, Group> groups = new TreeMap<>();
     private final Map<String, Integer> caughtUpAtStep = new HashMap<>();
     private int now;
@@ -250,7 +258,7 @@ final class SimulatedHosts {
                 row.zones(),
                 row.shards(),
                 members,
-                List.of(),
+                machine.kept,
                 machine.spareBytes,
                 machine.taken,
                 null);
@@ -265,7 +273,11 @@ final class SimulatedHosts {
                         (now - machine.reportedAt) * TICK_MILLIS,
                         machine.reportedAt >= newestJoinedAt))
                 .toList();
-        return new HostsState(CLUSTER, hosts, List.copyOf(sets.values()), shards, REPLACE_AFTER_TICKS * TICK_MILLIS);
+        hosts.forEach(host -> boundZones.addAll(host.row().zones()));
+        List<HostsState.Shard> listed = new ArrayList<>(unplacedShards);
+        shards.forEach((name, zones) -> listed.add(new HostsState.Shard(name, name, zones, List.of(), true, false)));
+        return new HostsState(
+                CLUSTER, hosts, List.copyOf(sets.values()), listed, boundZones, REPLACE_AFTER_TICKS * TICK_MILLIS);
     }
 
     private void obey(Machine machine, HostOrders.Order order, HostsState state) {

@@ -10,7 +10,8 @@ import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostsState;
 import io.ostraka.sharding.hosts.ManagedSet;
-import java.util.HashMap;
+import io.ostraka.sharding.zones.BoundZones;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -47,6 +48,11 @@ final class HostRegistry {
     private volatile List<HostRow> hosts = List.of();
     private volatile List<ManagedSet> sets = List.of();
     private volatile Set<String> formerNames = Set.of();
+    private volatile Set<String> boundZones = Set.of();
+
+    /** The changes that store the bindings which so far follow only from a host's document. */
+    private volatile List<CatalogStore.Change> newBindings = List.of();
+
     private volatile long newestJoinedNanos;
     private final AtomicLong changes = new AtomicLong();
     private volatile @Nullable Recent recent;
@@ -69,6 +75,13 @@ final class HostRegistry {
         formerNames = own.getOrDefault(false, List.of()).stream()
                 .map(ManagedSet::name)
                 .collect(Collectors.toSet());
+        List<BsonDocument> bindings = services.store().find(BoundZones.COLLECTION, new BsonDocument());
+        boundZones = BoundZones.of(bindings, services.store().find(HostRow.COLLECTION, new BsonDocument()));
+        newBindings = boundZones.stream()
+                .map(zone -> new BsonDocument("_id", new BsonString(zone)))
+                .filter(binding -> !bindings.contains(binding))
+                .<CatalogStore.Change>map(binding -> new CatalogStore.Change.Put(BoundZones.COLLECTION, binding))
+                .toList();
     }
 
     private <T extends Record> Stream<T> stored(String collection, Class<T> type) {
@@ -95,7 +108,9 @@ final class HostRegistry {
     void change(Operation operation, Function<HostsState, List<CatalogStore.Change>> derive) {
         operation.awaitLock(changing, Long.MAX_VALUE);
         try {
-            List<CatalogStore.Change> wanted = derive.apply(state());
+            // The change may replace or delete the last document that names a zone.
+            List<CatalogStore.Change> wanted = new ArrayList<>(newBindings);
+            wanted.addAll(derive.apply(state()));
             if (!wanted.isEmpty()) {
                 services.store().commit(wanted);
                 load();
@@ -149,11 +164,17 @@ final class HostRegistry {
                                 heard.nanos() - newestJoinedNanos >= 0))
                         .orElseGet(() -> new HostsState.Host(host, null, millisSince(startedNanos), false)))
                 .toList();
-        Map<String, List<String>> shards = new HashMap<>();
-        services.catalog().shards().stream()
-                .filter(shard -> !isTakenOver(shard))
-                .forEach(shard -> shards.put(shard.set(), List.copyOf(shard.tags())));
-        return new HostsState(cluster, all, sets, shards, services.settings().hostReplacementSeconds() * 1_000);
+        List<HostsState.Shard> shards = services.catalog().shards().stream()
+                .map(shard -> new HostsState.Shard(
+                        shard.id().name(),
+                        shard.set(),
+                        List.copyOf(shard.tags()),
+                        shard.hosts(),
+                        shard.configVersion() >= 0,
+                        isTakenOver(shard)))
+                .toList();
+        return new HostsState(
+                cluster, all, sets, shards, boundZones, services.settings().hostReplacementSeconds() * 1_000);
     }
 
     /** Whether an operator has rejoined a placed shard from a copy elsewhere. It is then left alone, as if it was added by hand. */

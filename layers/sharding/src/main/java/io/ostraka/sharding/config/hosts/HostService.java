@@ -174,10 +174,12 @@ public final class HostService {
                                 HostAddresses.withDefaultPort(fields.ownString())
                                         .toLowerCase(Locale.ROOT),
                                 fields.bool("cancel", false)))
-                        .handle(this::remove));
+                        .handle(this::remove),
+                new UnbindZoneCommand(services, registry).command());
     }
 
-    private HostsState settledState(Operation operation) {
+    /** Returns the state once the hosts have had time to report to this primary. */
+    public HostsState settledState(Operation operation) {
         while (onHost && !registry.hasHeardEnough()) {
             operation.sleep(BUSY_INTERVAL);
         }

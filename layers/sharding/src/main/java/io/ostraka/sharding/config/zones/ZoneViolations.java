@@ -21,6 +21,8 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneDepartures;
 import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.hosts.HostsState;
+import io.ostraka.sharding.hosts.MisplacedCopies;
 import io.ostraka.sharding.state.RangeDeletionTask;
 import io.ostraka.sharding.state.StateCollection;
 import java.util.HashMap;
@@ -31,6 +33,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.UUID;
+import java.util.function.Function;
 import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -40,10 +43,11 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Lists the data that is outside its zone, by collection, zone and shard. Its {@code kind} is {@code chunks}, {@code orphans},
- * {@code history}, {@code samples}, {@code globalIndex} or {@code tenant}. Other data on a dedicated shard has no zone.
+ * {@code history}, {@code samples}, {@code globalIndex} or {@code tenant}. Other data on a dedicated shard has no zone. A copy of a whole
+ * shard on a host outside its zone has the kind {@code member} or {@code keptData}, and no collection.
  */
 @NullMarked
-public record ZoneViolations(ConfigServices services) {
+public record ZoneViolations(ConfigServices services, Function<Operation, HostsState> hosts) {
     static final long SHARD_TIMEOUT_MILLIS = 2_000;
 
     public Command<?> command() {
@@ -98,17 +102,30 @@ public record ZoneViolations(ConfigServices services) {
             }
         }
         found.addAll(new UnmovedTenantData(services, missing, operation).find());
+        Map<String, Set<String>> ofRemovedShards = new HashMap<>();
         for (BsonDocument departure : services.store().find(ZoneDepartures.COLLECTION, new BsonDocument())) {
             BsonDocument id = departure.getDocument("_id");
             ShardRow shard = shards.get(new ShardId(id.getString("shard").getValue()));
-            if (shard != null && !shard.tags().contains(id.getString("zone").getValue())) {
+            String zone = id.getString("zone").getValue();
+            if (shard == null) {
+                ofRemovedShards
+                        .computeIfAbsent(id.getString("shard").getValue(), _ -> new TreeSet<>())
+                        .add(zone);
+            } else if (!shard.mayKeepHistory(zone)) {
                 found.add(violation("history", id.getString("ns").getValue())
                         .append("zone", id.get("zone"))
                         .append("shard", id.get("shard"))
                         .append("leftAt", departure.get("leftAt")));
             }
         }
+        MisplacedCopies copies = new MisplacedCopies(hosts.apply(operation), ofRemovedShards);
+        copies.violations().forEach(violation -> found.add(violation.toBsonDocument()));
         return new BsonDocument("violations", new BsonArray(List.copyOf(found)))
+                .append(
+                        "missingHosts",
+                        new BsonArray(copies.missingHosts().stream()
+                                .map(BsonString::new)
+                                .toList()))
                 .append(
                         "missingShards",
                         new BsonArray(missing.stream()
