@@ -155,7 +155,7 @@ public final class RoleBasedAccess implements AccessControl {
         }
     }
 
-    /** Returns a cluster member with the user that its request names. Older routers name none. */
+    /** Returns a cluster member with the user that its request names, if any. */
     private static Client forUser(Fields fields, Client member) {
         return fields.rawArray(User.ROLES_FIELD)
                 .map(roles -> {

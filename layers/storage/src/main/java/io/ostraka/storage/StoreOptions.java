@@ -56,13 +56,9 @@ final class StoreOptions {
                 .setStatsPersistPeriodSec(0);
     }
 
-    /** Returns the options for tables that earlier releases can read, in a checkpoint or after a downgrade. */
+    /** Pins the table format, so that the previous release can read a checkpoint after an update of RocksDB. */
     static BlockBasedTableConfig compatibleTable() {
-        return new BlockBasedTableConfig()
-                .setFormatVersion(StoreHandles.TABLE_FORMAT)
-                // In any format version, RocksDB 11 marks blocks of evenly spaced keys. RocksDB 10 reports them as
-                // corrupt.
-                .setUniformCvThreshold(-1);
+        return new BlockBasedTableConfig().setFormatVersion(StoreHandles.TABLE_FORMAT);
     }
 
     static ColumnFamilyOptions family(Family family, StorageResources resources) {

@@ -14,7 +14,7 @@ import org.jspecify.annotations.NullMarked;
 
 /**
  * Asks a shard to read at the time that a router has chosen for all shards of one read; see decision 128. It is sent as a document in
- * {@code $snapshot}, which release 0.7.0 ignores.
+ * {@code $snapshot}.
  *
  * @param verify whether the time may be earlier than a write that the shard had acknowledged before the read began
  * @param repeatable whether later requests read at this time too, as those of a join do

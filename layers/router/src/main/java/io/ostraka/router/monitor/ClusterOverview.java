@@ -124,8 +124,7 @@ final class ClusterOverview {
             listed = probe.runOnConfig("admin", new Document("listHosts", 1));
         } catch (CommandException e) {
             probe.operation.checkAlive();
-            return; // Config servers of an earlier release have no hosts, and new primaries may not have heard from
-            // theirs.
+            return; // A new primary may not have heard from its hosts yet.
         }
         if (!Replies.list(listed, "hosts").isEmpty()) {
             // One problem for a host says more than one for each of its members.

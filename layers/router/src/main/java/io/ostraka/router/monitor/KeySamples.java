@@ -96,10 +96,7 @@ record KeySamples(long start, long end, List<Window> windows, List<String> unsam
                         now - number(window, "startAge"),
                         now - number(window, "endAge"),
                         number(window, "count"),
-                        // Members of release 0.7.0 do not count inserts.
-                        window.containsKey("inserts")
-                                ? (double) number(window, "inserts") / number(window, "count")
-                                : 1,
+                        (double) number(window, "inserts") / number(window, "count"),
                         list(window, "keys")));
             }
         }

@@ -109,8 +109,6 @@ final class WriteFence implements AutoCloseable {
                 case ShardAnswer.Done done
                 when BsonBoolean.TRUE.equals(done.reply().get(Acquire.HELD)) -> holding.add(done.shard());
                 case ShardAnswer.Done _ -> complete = false;
-                // A shard of 0.7.0 has no fences.
-                case ShardAnswer.Failed failed when failed.error().code() == ErrorCode.COMMAND_NOT_FOUND -> {}
                 case ShardAnswer.Failed failed -> failures.put(failed.shard(), failed.error());
             }
         }

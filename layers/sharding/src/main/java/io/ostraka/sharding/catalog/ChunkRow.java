@@ -95,7 +95,7 @@ public record ChunkRow(RawDocument document, KeyRange range, ShardId shard, long
         return of(id, uuid, min, max, range, shard, version, since, false);
     }
 
-    /** Lists only the current owner, for tools and earlier releases. Past routing tables come from undo records. */
+    /** Lists only the current owner, for tools. Past routing tables come from undo records. */
     private static BsonArray history(BsonTimestamp since, ShardId shard) {
         return new BsonArray(
                 List.of(new BsonDocument("validAfter", since).append("shard", new BsonString(shard.name()))));

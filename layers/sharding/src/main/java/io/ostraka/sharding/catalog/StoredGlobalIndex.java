@@ -166,7 +166,7 @@ public record StoredGlobalIndex(BsonDocument document) {
                 .toList();
     }
 
-    /** An ID index is never readable, which also keeps the routers of release 0.7.0 from using it for a query. */
+    /** An ID index is never readable. */
     public GlobalIndex toPublished() {
         return new GlobalIndex(
                 name(),
