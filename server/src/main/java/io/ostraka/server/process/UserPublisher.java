@@ -10,6 +10,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.node.member.FormatRaise;
 import io.ostraka.node.member.Member;
 import io.ostraka.security.user.UserCopies;
 import io.ostraka.security.user.UserStore;
@@ -87,7 +88,7 @@ final class UserPublisher {
     }
 
     private boolean publish(Operation operation) {
-        if (!enabled || !member.set().identity().isAttached()) {
+        if (!enabled || !member.set().identity().isAttached() || FormatRaise.pausesUserCopies(member.snapshots())) {
             return true;
         }
         long time = changedAt.get();

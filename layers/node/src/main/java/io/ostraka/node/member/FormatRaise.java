@@ -6,10 +6,14 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.Catalog;
+import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.write.AtomicWrite;
@@ -42,8 +46,14 @@ public final class FormatRaise {
 
     private static final int FIRST_WITH_SCRIPTS = 8;
     private static final int FIRST_WITH_LONG_HISTORY = 9;
+    private static final int FIRST_WITH_GUARDED_SHARDS = 11;
     private static final int SHORT_HISTORY_SECONDS = 300;
     private static final Namespace SETTINGS = new Namespace("config", "settings");
+    private static final Namespace SHARDS = new Namespace("config", "shards");
+
+    /** While {@code config.settings} has this document, the config servers leave the users of the shards alone. */
+    private static final BsonString USER_COPIES_PAUSED = new BsonString("userCopiesPaused");
+
     private static final ScopedValue<Boolean> RAISING = ScopedValue.newInstance();
 
     /** Why a member may raise its data, after which the release that wrote it cannot open it. */
@@ -151,7 +161,7 @@ public final class FormatRaise {
             failure = refused;
             throw refused;
         }
-        ScopedValue.where(RAISING, true).run(() -> write(writer, old, operation));
+        ScopedValue.where(RAISING, true).run(() -> write(writer, snapshots, old, operation));
     }
 
     /** Returns the error after which this member must be stopped. */
@@ -159,24 +169,43 @@ public final class FormatRaise {
         return Optional.ofNullable(failure);
     }
 
-    /** Stores the floor as the data format, unless that is as new. Old data keeps the length of its snapshot history. */
-    public static void write(AtomicWrite writer, boolean hasData, Operation operation) {
+    /**
+     * Stores the floor as the data format, unless that is as new. Old data keeps the length of its snapshot history, and the shards of
+     * an old cluster keep their direct clients and their users.
+     */
+    public static void write(AtomicWrite writer, Snapshots snapshots, boolean hasData, Operation operation) {
+        boolean hasShards = snapshots.catalog().find(SHARDS).isPresent();
         int previous = writer.run(List.of(Catalog.SET_CONFIG, SETTINGS), List.of(), operation, write -> {
             int format = store(write, DataFormat.FLOOR);
-            if (hasData && format < FIRST_WITH_LONG_HISTORY) {
-                ClusterRules rules = write.get(SETTINGS, new BsonString(ClusterRules.ID))
-                        .map(stored -> ClusterRules.of(stored.toBson()))
-                        .orElse(ClusterRules.NONE);
-                if (rules.parameters().historyWindowSeconds().isEmpty()) {
-                    BsonDocument window = new BsonDocument("windowSeconds", new BsonInt32(SHORT_HISTORY_SECONDS));
-                    write.put(
-                            SETTINGS,
-                            rules.with(new BsonDocument(ClusterParameters.SNAPSHOT_HISTORY, window))
-                                    .toStored());
+            ClusterRules stored = write.get(SETTINGS, new BsonString(ClusterRules.ID))
+                    .map(found -> ClusterRules.of(found.toBson()))
+                    .orElse(ClusterRules.NONE);
+            BsonDocument formerDefaults = new BsonDocument();
+            if (hasData
+                    && format < FIRST_WITH_LONG_HISTORY
+                    && stored.parameters().historyWindowSeconds().isEmpty()) {
+                formerDefaults.put(
+                        ClusterParameters.SNAPSHOT_HISTORY,
+                        new BsonDocument("windowSeconds", new BsonInt32(SHORT_HISTORY_SECONDS)));
+            }
+            if (hasShards && format < FIRST_WITH_GUARDED_SHARDS) {
+                write.put(SETTINGS, new BsonDocument("_id", USER_COPIES_PAUSED));
+                if (!stored.parameters().rejectsDirectAccess()) {
+                    formerDefaults.put(
+                            ClusterParameters.DIRECT_SHARD_ACCESS, ClusterParameters.directShardAccess(false));
                 }
+            }
+            if (!formerDefaults.isEmpty()) {
+                write.put(SETTINGS, stored.with(formerDefaults).toStored());
             }
             return format;
         });
+        if (hasShards && previous < FIRST_WITH_GUARDED_SHARDS) {
+            LogEvent.log(
+                    LOG.atWarn(),
+                    20_012_402,
+                    "The shards' copies of cluster users follow the cluster only after setFeatureCompatibilityVersion. Direct clients of shards are rejected only if you set the cluster parameter directShardAccess");
+        }
         if (hasData && previous < DataFormat.FLOOR) {
             LogEvent.log(
                     LOG.atInfo(),
@@ -184,6 +213,26 @@ public final class FormatRaise {
                     "Raised the data format from {previous} to {format}",
                     previous,
                     DataFormat.FLOOR);
+        }
+    }
+
+    /** Whether the config servers were raised from a format without copies of users, and no operator has enabled a newer one. */
+    public static boolean pausesUserCopies(Snapshots snapshots) {
+        try (Snapshot snapshot = snapshots.open()) {
+            Optional<CollectionEntry> settings = snapshot.find(SETTINGS);
+            return settings.isPresent()
+                    && Lookup.byId(snapshot, settings.get(), KeyString.of(USER_COPIES_PAUSED))
+                            .isPresent();
+        }
+    }
+
+    /** Lets the config servers overwrite the shards' copies of users. */
+    void resumeUserCopies(AtomicWrite writer, Operation operation) {
+        if (pausesUserCopies(snapshots)) {
+            var _ = writer.run(List.of(SETTINGS), List.of(), operation, write -> {
+                write.delete(SETTINGS, USER_COPIES_PAUSED);
+                return true;
+            });
         }
     }
 

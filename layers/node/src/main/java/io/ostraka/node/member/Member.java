@@ -268,6 +268,7 @@ public final class Member implements AutoCloseable {
         primaryServices.add(_ -> {
             raise.run(
                     atomicWrite, set.format()::checkMembers, internal("raiseFormat", Deadline.never(settings.clock())));
+            var _ = rules.read(); // The raise can set cluster parameters.
             return () -> {};
         });
         OplogTruncator oplog =
@@ -382,6 +383,7 @@ public final class Member implements AutoCloseable {
     public void upgradeFormat(Operation operation) {
         set.format().upgrade(operation);
         stampFormat();
+        raise.resumeUserCopies(atomicWrite(), operation);
     }
 
     /** Ends the period that a restore has removed, before this member serves its first request. */

@@ -136,7 +136,7 @@ public final class OfflineMember implements AutoCloseable {
             write.put(Catalog.SET_CONFIG, removed.toBson());
         });
         FormatRaise.keepScriptsOff(folder.path(), format);
-        FormatRaise.write(new AtomicWrite(units(), ids), true, operation);
+        FormatRaise.write(new AtomicWrite(units(), ids), snapshots, true, operation);
         folder.raiseFormat(format);
     }
 

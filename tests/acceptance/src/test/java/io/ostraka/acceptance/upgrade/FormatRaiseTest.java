@@ -5,7 +5,9 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Deadline;
@@ -25,13 +27,10 @@ import io.ostraka.storage.directory.Stamp;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Arrays;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.TreeMap;
 import java.util.UUID;
-import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -41,6 +40,7 @@ import org.junit.jupiter.api.io.TempDir;
 @Timeout(120)
 class FormatRaiseTest {
     private static final Document SCRIPT = new Document("$where", "true");
+    private static final Document SHOP = new Document("_id", "admin.shop");
 
     @TempDir
     Path directory;
@@ -60,25 +60,15 @@ class FormatRaiseTest {
                         .withConsent(consent));
     }
 
-    private Map<Path, Integer> contents() throws IOException {
-        Map<Path, Integer> hashes = new TreeMap<>();
-        try (Stream<Path> files = Files.walk(directory)) {
-            for (Path file : files.filter(Files::isRegularFile).toList()) {
-                hashes.put(file, Arrays.hashCode(Files.readAllBytes(file)));
-            }
-        }
-        return hashes;
-    }
-
     @Test
     void aShardChangesNothingUntilItIsStartedWithUpgrade() throws IOException {
         Fixtures.unzip("format6-members1.zip", directory);
-        Map<Path, Integer> before = contents();
+        Map<Path, Integer> before = Fixtures.hashes(directory);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
             assertThatThrownBy(() -> startShard(resources, FormatRaise.Consent.NONE))
                     .hasMessageContainingAll(
                             "has data format 6", "setFeatureCompatibilityVersion", "--upgrade", "--noscripting");
-            assertThat(contents()).isEqualTo(before);
+            assertThat(Fixtures.hashes(directory)).isEqualTo(before);
 
             for (FormatRaise.Consent consent : List.of(FormatRaise.Consent.OPERATOR, FormatRaise.Consent.NONE)) {
                 try (MemberProcess shard = startShard(resources, consent)) {
@@ -129,6 +119,44 @@ class FormatRaiseTest {
             assertThat(shard.member().stamp().format()).isEqualTo(DataFormat.FLOOR);
         }
         assertThat(member.resolve(FormatRaise.NO_SCRIPTS_FILE)).doesNotExist();
+    }
+
+    @Test
+    void theShardsOfARaisedClusterKeepTheirDirectClientsAndTheirUsers() throws IOException {
+        Fixtures.unzip("format6-members1.zip", directory);
+        try (EmbeddedCluster cluster = EmbeddedCluster.start(ClusterSettings.DEFAULT
+                        .withShards(2)
+                        .withFolder(directory)
+                        .withAuthentication("secret"));
+                MongoClient client = MongoClients.create(cluster.connectionString());
+                MongoClient shard = MongoClients.create(cluster.shardConnectionString(0))) {
+            Admin admin = new Admin(client);
+            admin.run("{createUser: 'shop', pwd: 'secret', roles: []}");
+            Document user = users(client).find(SHOP).first();
+            users(shard).insertOne(user.append("customData", new Document("changedOn", "shard")));
+
+            // The reply waits until the shards have the change, if they get it.
+            admin.run("{updateUser: 'shop', customData: {changedOn: 'router'}}");
+            assertThat(users(shard).find(SHOP).first()).isEqualTo(user);
+            assertAdmitsDirectClients(admin);
+
+            admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}");
+            Awaiting.await(() -> users(shard)
+                    .find(SHOP)
+                    .first()
+                    .equals(users(client).find(SHOP).first()));
+            assertAdmitsDirectClients(admin);
+        }
+    }
+
+    private static MongoCollection<Document> users(MongoClient client) {
+        return client.getDatabase("admin").getCollection("system.users");
+    }
+
+    private static void assertAdmitsDirectClients(Admin router) {
+        assertThat(router.run("{getClusterParameter: 'directShardAccess'}")
+                        .getList("clusterParameters", Document.class))
+                .containsExactly(new Document("_id", "directShardAccess").append("reject", false));
     }
 
     @Test
