@@ -40,7 +40,7 @@ class CrashedReleaseTest {
     Path directory;
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.2.0", "0.7.0"})
+    @ValueSource(strings = {"0.2.0", "0.8.0"})
     void interruptedOperationsFinishAndNothingIsLost(String release) throws IOException {
         Fixtures.unzip("crashed-" + release + ".zip", directory);
         Document acknowledged = Document.parse(Files.readString(directory.resolve("acknowledged.json")));
@@ -69,6 +69,9 @@ class CrashedReleaseTest {
             Awaiting.await(() -> !admin.row("old.resharding").containsKey("reshardingFields"));
             assertThat(admin.row("old.resharding")).containsEntry("key", new Document("j", 1));
             checkDocuments(old);
+            if (release.equals("0.8.0")) {
+                Format11Data.verify(client);
+            }
             admin.run("{moveRange: 'old.migrating', min: {k: 50}, max: {k: MaxKey}, toShard: 'shard1'}");
             checkDocuments(old);
             assertThat(admin.run("{checkMetadataConsistency: 1}")
@@ -81,12 +84,15 @@ class CrashedReleaseTest {
             open("restored", client -> {
                 checkTransfers(client.getDatabase("old"));
                 checkDocuments(client.getDatabase("old"));
+                if (release.equals("0.8.0")) {
+                    Format11Data.verify(client);
+                }
             });
         }
     }
 
     @ParameterizedTest
-    @ValueSource(strings = {"0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0"})
+    @ValueSource(strings = {"0.1.0", "0.3.0", "0.4.0", "0.5.0", "0.6.0", "0.7.0"})
     @Tag("long")
     void theOtherReleasesOpenWholeToo(String release) throws IOException {
         interruptedOperationsFinishAndNothingIsLost(release);
