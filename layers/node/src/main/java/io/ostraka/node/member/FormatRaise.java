@@ -24,10 +24,12 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
+import java.util.regex.Pattern;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -54,6 +56,7 @@ public final class FormatRaise {
     /** While {@code config.settings} has this document, the config servers leave the users of the shards alone. */
     private static final BsonString USER_COPIES_PAUSED = new BsonString("userCopiesPaused");
 
+    private static final Pattern NUMBER = Pattern.compile("\\d{1,9}");
     private static final ScopedValue<Boolean> RAISING = ScopedValue.newInstance();
 
     /** Why a member may raise its data, after which the release that wrote it cannot open it. */
@@ -95,16 +98,33 @@ public final class FormatRaise {
         this.hasData = hasData;
     }
 
-    /** Throws {@link UpgradeRequired} without touching the directory. A member that has never synced has the first format too. */
+    /** Throws {@link UpgradeRequired} without touching the directory, unless only the store can show whether it has old data. */
     public static void checkStamp(Path directory, Consent consent) {
+        if (consent != Consent.NONE || !Stamp.isIn(directory)) {
+            return;
+        }
         try {
-            int format = Stamp.isIn(directory) ? Stamp.read(directory).format() : DataFormat.FLOOR;
-            if (consent == Consent.NONE && format > DataFormat.FIRST && format < DataFormat.FLOOR) {
-                throw new UpgradeRequired(directory, format);
+            Stamp stamp = Stamp.read(directory);
+            if (stamp.format() < DataFormat.FLOOR && !mayBeOfNewMember(stamp)) {
+                throw new UpgradeRequired(directory, stamp.format());
             }
         } catch (IOException | UncheckedIOException _) {
             // Opening the directory reports this.
         }
+    }
+
+    /** Until its initial sync, a member of the previous release has that release's floor, and an older one has the first format. */
+    private static boolean mayBeOfNewMember(Stamp stamp) {
+        return stamp.format() == DataFormat.FIRST
+                || (stamp.format() == DataFormat.FLOOR - 1
+                        && Arrays.compare(numbers(stamp.program()), numbers(DataFormat.FLOOR_RELEASE)) >= 0);
+    }
+
+    private static int[] numbers(String release) {
+        return NUMBER.matcher(release)
+                .results()
+                .mapToInt(found -> Integer.parseInt(found.group()))
+                .toArray();
     }
 
     /**

@@ -35,6 +35,8 @@ import org.bson.Document;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
+import org.junit.jupiter.params.ParameterizedTest;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** Data below the format floor is raised only with consent, and the raise changes no behavior by itself. */
 @Timeout(120)
@@ -83,6 +85,19 @@ class FormatRaiseTest {
     }
 
     @Test
+    void aShardThatThePreviousReleaseHasNotRaisedIsNotTakenForAnEmptyOne() throws IOException {
+        Fixtures.unzip("crashed-0.7.0.zip", directory);
+        Path member = Files.move(directory.resolve("data/shard0"), directory.resolve("shard0"));
+        Stamp old = Stamp.read(member);
+        new Stamp(old.format(), DataFormat.FLOOR_RELEASE, old.clusterId(), old.memberId(), old.icu()).write(member);
+        try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
+            assertThatThrownBy(() -> startShard(resources, FormatRaise.Consent.NONE))
+                    .hasMessageContaining("has data format 10,");
+        }
+        assertThat(Stamp.read(member).format()).isEqualTo(10);
+    }
+
+    @Test
     void aShardWithDataOfTheFirstFormatIsNotTakenForAnEmptyOne() throws IOException {
         Fixtures.unzip("format1-members1.zip", directory);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT)) {
@@ -109,11 +124,11 @@ class FormatRaiseTest {
         }
     }
 
-    @Test
-    void anEmptyMemberOfThePreviousReleaseStarts() throws IOException {
+    @ParameterizedTest
+    @ValueSource(ints = {DataFormat.FIRST, DataFormat.FLOOR - 1})
+    void anEmptyMemberOfThePreviousReleaseStarts(int stamped) throws IOException {
         Path member = Files.createDirectory(directory.resolve("shard0"));
-        new Stamp(DataFormat.FIRST, DataFormat.FLOOR_RELEASE, new UUID(1, 1), new UUID(2, 2), Stamp.NO_ICU)
-                .write(member);
+        new Stamp(stamped, DataFormat.FLOOR_RELEASE, new UUID(1, 1), new UUID(2, 2), Stamp.NO_ICU).write(member);
         try (StorageResources resources = StorageResources.open(StorageLimits.DEFAULT);
                 MemberProcess shard = startShard(resources, FormatRaise.Consent.NONE)) {
             assertThat(shard.member().stamp().format()).isEqualTo(DataFormat.FLOOR);
