@@ -258,12 +258,15 @@ public final class ConfigServer implements AutoCloseable {
                 operation);
     }
 
-    /** Throws unless every shard supports the newest data format. */
+    /** Throws unless every shard and host supports the newest data format. */
     public void checkFormatUpgrade(Operation operation) {
         ShardFormatCheck.run(
                 new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()),
                 parts.client(),
                 operation);
+        if (parts.hostCluster().isPresent()) {
+            HostFormatCheck.run(parts.client(), parts.connectionString().get(), operation);
+        }
     }
 
     /** Takes over: goes on with what another leader left, and starts the balancer. */
