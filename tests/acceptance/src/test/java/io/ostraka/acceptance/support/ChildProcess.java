@@ -26,6 +26,9 @@ public final class ChildProcess implements AutoCloseable {
     private static final int MAX_FORKS = 6;
     private static final int PORTS_PER_FORK = 2_000;
 
+    /** The last ports of each range are for fixtures that have stored their addresses. */
+    private static final int FIXTURE_PORTS = 80;
+
     private static int nextPort = (int) (ProcessHandle.current().pid() * 97 % PORTS_PER_FORK);
 
     private final Process process;
@@ -202,7 +205,7 @@ public final class ChildProcess implements AutoCloseable {
     public static synchronized int freePorts(int count) {
         int base = 20_000 + Integer.getInteger("ostraka.fork", 0) % MAX_FORKS * PORTS_PER_FORK;
         for (int attempt = 0; attempt < 200; attempt++) {
-            if (nextPort + count > PORTS_PER_FORK) {
+            if (nextPort + count > PORTS_PER_FORK - FIXTURE_PORTS) {
                 nextPort = 0;
             }
             int first = base + nextPort;
