@@ -16,6 +16,8 @@ import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FenceRequests.Acquire;
+import io.ostraka.command.request.write.FenceRequests.Renew;
 import io.ostraka.command.request.write.InsertRequest;
 import io.ostraka.command.request.write.Modification;
 import io.ostraka.command.request.write.UpdateRequest;
@@ -130,8 +132,19 @@ final class FakeShard {
                 new Of<>("delete", DeleteRequest::parse, this::delete),
                 new Of<>("findAndModify", Fields::ignoreUnknown, (_, operation) -> rejectAsOverloaded(operation)),
                 new Of<>("explain", Fields::ignoreUnknown, (_, operation) -> explain(operation)),
+                new Of<>(Acquire.NAME, Acquire::parse, this::acquireFence),
+                new Of<>(
+                        Renew.NAME,
+                        Renew::parse,
+                        (_, _) -> new RawBuilder().put(Renew.INTACT, true).build()),
                 new GetMoreCommand(cursors),
                 new KillCursorsCommand(cursors));
+    }
+
+    /** The fence stops no migration, like one that has expired. */
+    private RawDocument acquireFence(Acquire request, Operation operation) {
+        check(request.namespace().collection(), operation);
+        return new RawBuilder().put(Acquire.HELD, true).build();
     }
 
     private void check(String collection, Operation operation) {
