@@ -14,9 +14,11 @@ import java.util.NavigableMap;
 import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.TreeSet;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.concurrent.Future;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Pattern;
 import org.jspecify.annotations.NullMarked;
@@ -65,6 +67,8 @@ public final class MockS3 implements AutoCloseable {
     private final ExecutorService threads = Executors.newCachedThreadPool();
     private final HttpServer server;
     private volatile Interceptor interceptor = _ -> Optional.empty();
+    private String delayedKey = "";
+    private CompletableFuture<Runnable> delayed = CompletableFuture.completedFuture(() -> {});
 
     public MockS3() throws IOException {
         SDK_PROPERTIES.forEach(System::setProperty);
@@ -80,6 +84,13 @@ public final class MockS3 implements AutoCloseable {
 
     public void intercept(Interceptor next) {
         interceptor = next;
+    }
+
+    /** Answers the next PUT of a matching key with a gateway timeout. The result lets that request reach the bucket. */
+    public synchronized Future<Runnable> delayNextPut(String keyRegex) {
+        delayedKey = keyRegex;
+        delayed = new CompletableFuture<>();
+        return delayed;
     }
 
     public NavigableSet<String> keys() {
@@ -144,6 +155,9 @@ public final class MockS3 implements AutoCloseable {
     private synchronized Optional<Reply> apply(Request request, byte[] body, HttpExchange exchange) {
         if (request.query().containsKey("uploads") || request.query().containsKey("uploadId")) {
             return Optional.of(new Reply(200, "<Result><UploadId>1</UploadId></Result>"));
+        }
+        if (request.is("PUT", delayedKey) && delayed.complete(() -> apply(request, body, exchange))) {
+            return Reply.error(504, "GatewayTimeout");
         }
         return switch (request.method()) {
             case "PUT" -> {

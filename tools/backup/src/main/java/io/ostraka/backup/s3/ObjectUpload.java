@@ -1,6 +1,7 @@
 package io.ostraka.backup.s3;
 
 import java.io.ByteArrayInputStream;
+import java.io.IOException;
 import java.io.OutputStream;
 import java.io.UncheckedIOException;
 import java.util.ArrayList;
@@ -87,20 +88,15 @@ final class ObjectUpload extends OutputStream {
                 () -> new ByteArrayInputStream(buffer, 0, filled), filled, "application/octet-stream");
     }
 
-    void commit(BucketLock lock) {
-        if (uploadId != null) {
-            sendPart();
+    void commit(BucketLock lock, ConditionalWriter writer) throws IOException {
+        if (uploadId == null) {
+            writer.put(name, Bucket.contentMd5(buffer, filled), body());
+            return;
         }
+        sendPart();
+        // An upload completes only once, so a late repetition of this request cannot overwrite anything.
         bucket.run("write", name, client -> {
             lock.check(client);
-            if (uploadId == null) {
-                String md5 = Bucket.contentMd5(buffer, filled);
-                return client.putObject(
-                        request -> request.bucket(bucket.name())
-                                .key(bucket.key(name))
-                                .contentMD5(md5),
-                        body());
-            }
             try {
                 return client.completeMultipartUpload(request -> request.bucket(bucket.name())
                         .key(bucket.key(name))

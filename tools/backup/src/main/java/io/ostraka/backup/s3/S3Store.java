@@ -36,12 +36,14 @@ public final class S3Store implements ObjectStore {
 
     private final Bucket bucket;
     private final BucketLock lock;
+    private final ConditionalWriter writer;
     private final Reporter reporter;
     private final Semaphore fileUploads = new Semaphore(CONCURRENT_FILES, true);
 
     public S3Store(S3Location location, Duration outageTimeout, Reporter reporter) {
         bucket = new Bucket(location, outageTimeout, reporter);
         lock = new BucketLock(bucket, BucketLock.Timing.DEFAULT);
+        writer = new ConditionalWriter(bucket, lock);
         this.reporter = reporter;
     }
 
@@ -129,7 +131,7 @@ public final class S3Store implements ObjectStore {
         try (ObjectUpload upload = new ObjectUpload(bucket, name, size)) {
             try {
                 content.writeTo(upload);
-                upload.commit(lock);
+                upload.commit(lock, writer);
             } finally {
                 upload.abortUnlessCommitted();
             }

@@ -20,6 +20,7 @@ import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.CountDownLatch;
+import java.util.concurrent.Future;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.AfterEach;
@@ -74,6 +75,32 @@ class S3StoreTest {
             writer.abandon();
             assertThat(s3.keys().tailSet("b/").headSet("c"))
                     .containsExactlyInAnyOrder("b/0.redo", "b/0.redo.8000000", "b/0.redo.12000000");
+        }
+    }
+
+    @Test
+    void aWriteThatArrivesLateDoesNotReplaceALaterOne() throws IOException {
+        try (var _ = store.lock()) {
+            // The first late request would create the object, and the second would overwrite it.
+            for (int size : new int[] {1, 3}) {
+                Future<Runnable> late = s3.delayNextPut("b/0.redo");
+                store.writeAll("b/0.redo", new byte[size]);
+                store.writeAll("b/0.redo", new byte[size + 1]);
+                late.resultNow().run();
+                assertThat(store.readAll("b/0.redo")).hasSize(size + 1);
+            }
+        }
+    }
+
+    @Test
+    void anObjectIsWrittenAfterAnotherRunHasWrittenOrDeletedIt() throws IOException {
+        try (var _ = store.lock()) {
+            s3.put("b/positions", new byte[1]);
+            store.writeAll("b/positions", new byte[2]);
+            assertThat(store.readAll("b/positions")).hasSize(2);
+            store.delete(List.of("b/positions"));
+            store.writeAll("b/positions", new byte[3]);
+            assertThat(store.readAll("b/positions")).hasSize(3);
         }
     }
 
