@@ -20,7 +20,7 @@ public final class BackupSpecs {
     /** {@code {backupLease: id, from?, seconds, maxBytes} → {replicaSet, identity, from, end}}. Zero seconds releases. */
     public static final CommandSpec<Fields> LEASE = CommandSpec.of("backupLease", admin(ACTION, WRITE));
 
-    /** {@code {backupCheckpoint: id, release?} → {time, files: [{name, id, size}]}}. */
+    /** {@code {backupCheckpoint: id, release?} → {time, files: [{name, id, size}], erasedBefore?}}. */
     public static final CommandSpec<Fields> CHECKPOINT =
             CommandSpec.of("backupCheckpoint", admin(ACTION, READ)).with(CommandTrait.AUDITED);
 

@@ -159,7 +159,8 @@ public final class NodeCommands {
                         member.settings().guard(),
                         member.set(),
                         member.backups(),
-                        new BackupProgress(member.snapshots(), member.atomicWrite()))
+                        new BackupProgress(member.snapshots(), member.atomicWrite()),
+                        member.erasure())
                 .all()
                 .forEach(each -> all.add(StateGate.of(each, member.set())));
         StoredConcerns concerns = member.concerns();

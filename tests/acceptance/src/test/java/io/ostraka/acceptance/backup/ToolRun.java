@@ -30,7 +30,7 @@ public final class ToolRun implements AutoCloseable {
         return new ToolRun(arguments).exitsWith(0);
     }
 
-    static String fails(Object... arguments) {
+    public static String fails(Object... arguments) {
         return new ToolRun(arguments).exitsWith(1);
     }
 

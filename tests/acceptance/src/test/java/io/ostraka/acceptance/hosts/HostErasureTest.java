@@ -4,6 +4,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.acceptance.backup.ToolRun;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.MarkedFiles;
@@ -66,6 +67,12 @@ class HostErasureTest {
 
                 assertThat(MarkedFiles.with(directory, MarkedTenant.MARKER)).isEmpty();
                 tenant.checkOthersRemain();
+                Path archive = directory.resolve("archive");
+                ToolRun.succeeds("backup", "--uri", hosts.uri(0), "--to", archive);
+                String verified = ToolRun.succeeds("backup", "--verify", archive);
+                assertThat(Instant.parse(verified.replaceFirst("(?s).*erasedBefore is (\\S+).*", "$1")))
+                        .isAfter(deleted);
+                assertThat(MarkedFiles.with(archive, MarkedTenant.MARKER)).isEmpty();
                 hosts.stop(1);
                 hosts.start(1, 1, "enableTestCommands=1");
                 HostGroup.awaitSettled(admin, 3, 3);

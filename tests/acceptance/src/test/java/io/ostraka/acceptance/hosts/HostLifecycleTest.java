@@ -258,7 +258,7 @@ class HostLifecycleTest {
         Path target = directory.resolve("restored" + marks);
         try (HostGroup restored = new HostGroup(target, 1);
                 MongoClient client = MongoClients.create(restored.uri(0))) {
-            ToolRun.succeeds(
+            String output = ToolRun.succeeds(
                     "restore",
                     "--from",
                     archive,
@@ -268,6 +268,7 @@ class HostLifecycleTest {
                     ToolRun.time(time),
                     "--start-on",
                     restored.address(0));
+            assertThat(output).contains("--tlsMode requireTLS");
             var host = restored.start(0, 1);
             Awaiting.await(
                     () -> host.monitored().getFirst().health().whyNotReady().isEmpty());

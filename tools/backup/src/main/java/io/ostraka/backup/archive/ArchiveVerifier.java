@@ -30,7 +30,10 @@ public final class ArchiveVerifier {
             try {
                 Manifest manifest = archive.manifest(backup);
                 verify(manifest);
-                reporter.result(manifest + " and is intact");
+                reporter.result(manifest + " and is intact"
+                        + manifest.erasedBefore()
+                                .map(time -> "; erasedBefore is " + time)
+                                .orElse(""));
             } catch (BackupException e) {
                 failed++;
                 reporter.warn(String.valueOf(e.getMessage()));

@@ -4,6 +4,7 @@ import io.ostraka.core.file.CheckedFile;
 import io.ostraka.core.format.DataFormat;
 import java.io.IOException;
 import java.nio.charset.StandardCharsets;
+import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
@@ -12,6 +13,7 @@ import java.util.Optional;
 import java.util.UUID;
 import org.bson.BSONException;
 import org.bson.BsonArray;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonInt64;
@@ -27,9 +29,11 @@ import org.jspecify.annotations.NullMarked;
  * @param lease the backup's ID on the servers
  * @param identity identifies the deployment; a restored one gets a new identity
  * @param parts one for each replica set, the config servers first
+ * @param tlsMode the deployment's {@code --tlsMode} when the backup started; 0.8.0 did not record it
  */
 @NullMarked
-public record Manifest(ObjectStore store, String directory, UUID lease, UUID identity, List<Part> parts) {
+public record Manifest(
+        ObjectStore store, String directory, UUID lease, UUID identity, List<Part> parts, Optional<String> tlsMode) {
     /** The shard name of a replica set that is not in a sharded cluster. */
     public static final String UNSHARDED = "";
 
@@ -40,8 +44,12 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
     /** One replica set's share of a backup. */
     public record Part(String shard, String replicaSet, Checkpoint checkpoint, Log log) {}
 
-    /** The files of a store that contains nothing later than {@code time}. */
-    public record Checkpoint(BsonTimestamp time, List<StoredFile> files) {}
+    /**
+     * The files of a store that contains nothing later than {@code time}.
+     *
+     * @param erasedBefore whatever was deleted before this time is in neither these files nor their log
+     */
+    public record Checkpoint(BsonTimestamp time, List<StoredFile> files, Optional<Instant> erasedBefore) {}
 
     /**
      * The valid prefix of a redo file: its offsets on the servers, and the time of its last record.
@@ -81,6 +89,14 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
                 Collections.min(parts.stream().map(part -> part.log().time()).toList()));
     }
 
+    /** Returns the time before which no deleted data is left in this backup, if every replica set has reported one. */
+    public Optional<Instant> erasedBefore() {
+        List<Instant> times = parts.stream()
+                .flatMap(part -> part.checkpoint().erasedBefore().stream())
+                .toList();
+        return times.size() < parts.size() ? Optional.empty() : Optional.of(Collections.min(times));
+    }
+
     public TimeScale scale() {
         return new TimeScale(parts.stream()
                 .flatMap(part -> part.log().signedAfter().stream())
@@ -111,25 +127,29 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
      */
     public void write(int serverFormat) throws IOException {
         writePositions();
-        int dataFormat = serverFormat;
-        BsonArray sets = new BsonArray(parts.stream()
-                .map(part -> new BsonDocument("shard", new BsonString(part.shard()))
-                        .append("replicaSet", new BsonString(part.replicaSet()))
-                        .append("time", part.checkpoint().time())
-                        .append(
-                                "files",
-                                new BsonArray(part.checkpoint().files().stream()
-                                        .map(StoredFile::toBson)
-                                        .toList())))
-                .toList());
-        replace(
-                FILE,
-                new BsonDocument("format", new BsonInt32(FORMAT))
-                        .append("dataFormat", new BsonInt32(dataFormat))
-                        .append("lease", new BsonString(lease.toString()))
-                        .append("identity", new BsonString(identity.toString()))
-                        .append("replicaSets", sets)
-                        .toJson());
+        BsonArray sets = new BsonArray();
+        for (Part part : parts) {
+            Checkpoint checkpoint = part.checkpoint();
+            BsonDocument set = new BsonDocument("shard", new BsonString(part.shard()))
+                    .append("replicaSet", new BsonString(part.replicaSet()))
+                    .append("time", checkpoint.time())
+                    .append(
+                            "files",
+                            new BsonArray(checkpoint.files().stream()
+                                    .map(StoredFile::toBson)
+                                    .toList()));
+            checkpoint
+                    .erasedBefore()
+                    .ifPresent(time -> set.append("erasedBefore", new BsonDateTime(time.toEpochMilli())));
+            sets.add(set);
+        }
+        BsonDocument stored = new BsonDocument("format", new BsonInt32(FORMAT))
+                .append("dataFormat", new BsonInt32(serverFormat))
+                .append("lease", new BsonString(lease.toString()))
+                .append("identity", new BsonString(identity.toString()))
+                .append("replicaSets", sets);
+        tlsMode.ifPresent(mode -> stored.append("tlsMode", new BsonString(mode)));
+        replace(FILE, stored.toJson());
     }
 
     private void replace(String file, String text) throws IOException {
@@ -161,7 +181,9 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
                                 set.getTimestamp("time"),
                                 set.getArray("files").stream()
                                         .map(StoredFile::parse)
-                                        .toList()),
+                                        .toList(),
+                                Optional.ofNullable(set.getDateTime("erasedBefore", null))
+                                        .map(time -> Instant.ofEpochMilli(time.getValue()))),
                         new Log(
                                 log.getNumber("start").longValue(),
                                 log.getNumber("end").longValue(),
@@ -173,7 +195,8 @@ public record Manifest(ObjectStore store, String directory, UUID lease, UUID ide
                     directory,
                     UUID.fromString(lease),
                     UUID.fromString(stored.getString("identity").getValue()),
-                    List.copyOf(parts));
+                    List.copyOf(parts),
+                    Optional.ofNullable(stored.getString("tlsMode", null)).map(BsonString::getValue));
         } catch (IOException | BSONException | JsonParseException e) {
             throw new BackupException("Backup " + store.locate(directory) + " is damaged: " + e, e);
         }

@@ -11,11 +11,13 @@ import io.ostraka.backup.archive.StoredFile;
 import io.ostraka.command.spec.BackupSpecs;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.time.Clock;
 import java.io.IOException;
 import java.io.OutputStream;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.time.Instant;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
@@ -28,6 +30,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.regex.Matcher;
 import java.util.regex.Pattern;
 import org.bson.BsonBoolean;
+import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -52,6 +55,7 @@ final class CheckpointCopier {
     private final boolean networkOnly;
     private final Map<UUID, Existing> existing = new ConcurrentHashMap<>();
     private final AtomicLong downloaded = new AtomicLong();
+    private final long startedMillis = Clock.SYSTEM.wallMillis();
 
     CheckpointCopier(CheckpointSources sources, Archive archive, Reporter reporter, UUID lease, boolean networkOnly)
             throws IOException {
@@ -128,7 +132,14 @@ final class CheckpointCopier {
         if (directory.isPresent()) {
             Durable.sync(directory.get().resolve(Archive.FILES));
         }
-        return new Manifest.Checkpoint(reply.getTimestamp("time"), List.copyOf(files));
+        return new Manifest.Checkpoint(reply.getTimestamp("time"), List.copyOf(files), erasedBefore(reply));
+    }
+
+    /** A checkpoint can be much later than the start of the archived log, which no erasure reaches. */
+    private Optional<Instant> erasedBefore(BsonDocument reply) {
+        return reply.get("erasedBefore") instanceof BsonDateTime time
+                ? Optional.of(Instant.ofEpochMilli(Math.min(time.getValue(), startedMillis)))
+                : Optional.empty();
     }
 
     private StoredFile store(CheckpointFile file) throws IOException {

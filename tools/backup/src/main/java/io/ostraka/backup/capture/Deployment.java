@@ -77,6 +77,20 @@ final class Deployment {
                 : List.of(Manifest.UNSHARDED);
     }
 
+    /** Returns the server's {@code --tlsMode}, unless a custom role does not allow reading it. */
+    Optional<String> tlsMode() {
+        BsonDocument command = new BsonDocument("getParameter", new BsonInt32(1)).append("tlsMode", new BsonInt32(1));
+        try {
+            return Optional.of(
+                    run(Manifest.UNSHARDED, command).getString("tlsMode").getValue());
+        } catch (MongoException e) {
+            if (is(e, ErrorCode.UNAUTHORIZED)) {
+                return Optional.empty();
+            }
+            throw e;
+        }
+    }
+
     static BsonDocument command(CommandSpec<?> spec, UUID lease) {
         return new BsonDocument(spec.name(), new BsonBinary(lease));
     }

@@ -28,6 +28,7 @@ final class RunningBackup {
     private final List<LogArchiver> logs = new ArrayList<>();
     private final Map<String, Manifest.Checkpoint> checkpoints = new ConcurrentHashMap<>();
     private @Nullable UUID identity;
+    private Optional<String> tlsMode = Optional.empty();
 
     RunningBackup(Deployment deployment, ObjectStore store, String directory, UUID lease) {
         this.store = store;
@@ -39,6 +40,7 @@ final class RunningBackup {
     static RunningBackup resume(Deployment deployment, Manifest manifest) {
         RunningBackup backup = new RunningBackup(deployment, manifest.store(), manifest.directory(), manifest.lease());
         backup.identity = manifest.identity();
+        backup.tlsMode = manifest.tlsMode();
         for (Manifest.Part part : manifest.parts()) {
             backup.logs.add(new LogArchiver(
                     deployment, manifest.lease(), part.shard(), part.replicaSet(), manifest.redo(part), part.log()));
@@ -50,6 +52,7 @@ final class RunningBackup {
 
     /** Starts the redo log on every replica set, and returns the deployment's identity. */
     UUID open() {
+        tlsMode = deployment.tlsMode();
         for (String shard : deployment.shards()) {
             BsonDocument reply = deployment.run(shard, deployment.leaseCommand(lease));
             long start = reply.getNumber("from").longValue();
@@ -106,7 +109,8 @@ final class RunningBackup {
                 Objects.requireNonNull(identity),
                 logs.stream()
                         .map(log -> log.part(Objects.requireNonNull(checkpoints.get(log.shard()))))
-                        .toList());
+                        .toList(),
+                tlsMode);
     }
 
     void release() {

@@ -3,6 +3,7 @@ package io.ostraka.backup.cli;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.archive.RequestedTime;
+import io.ostraka.backup.restore.NewHosts;
 import io.ostraka.backup.restore.RestoreJob;
 import io.ostraka.backup.restore.RestorePlanner;
 import io.ostraka.backup.restore.RestorePoint;
@@ -73,6 +74,12 @@ final class RestoreCommand implements ToolCommand {
                     "Build one directory for each of these hosts of 'ostraka start', from a sharded cluster's backup.")
     private List<String> startOn = new ArrayList<>();
 
+    @Option(
+            names = "--zones",
+            paramLabel = "HOST=A,B",
+            description = "The zones of a host of --start-on. If the original hosts had zones, give it for each host.")
+    private List<String> zones = new ArrayList<>();
+
     @Option(names = "--only", paramLabel = "SET", description = "Restore only this replica set. Repeatable.")
     private Set<String> only = new LinkedHashSet<>();
 
@@ -80,6 +87,9 @@ final class RestoreCommand implements ToolCommand {
     public Optional<String> problem() {
         if (before != null && (time != null || !(before instanceof RequestedTime.ClusterTime))) {
             return Optional.of("--before needs a cluster time as SECONDS:INCREMENT, and excludes --time");
+        }
+        if (!zones.isEmpty() && startOn.isEmpty()) {
+            return Optional.of("--zones needs --start-on");
         }
         if (!startOn.isEmpty() && !(hosts.isEmpty() && only.isEmpty())) {
             return Optional.of("--start-on excludes --host and --only");
@@ -91,8 +101,9 @@ final class RestoreCommand implements ToolCommand {
 
     @Override
     public void execute(Reporter reporter, CompletableFuture<?> stop) throws IOException {
+        NewHosts newHosts = NewHosts.parse(startOn, zones);
         try (Archive archive = storage.open(Objects.requireNonNull(from), StorageOptions.OUTAGE_TIMEOUT, reporter)) {
-            new RestoreJob(archive, point(archive, reporter), hosts, startOn, only, reporter).run(to);
+            new RestoreJob(archive, point(archive, reporter), hosts, newHosts, only, reporter).run(to);
         }
     }
 

@@ -1,7 +1,6 @@
 package io.ostraka.backup.restore;
 
 import io.ostraka.backup.archive.BackupException;
-import io.ostraka.backup.archive.Manifest;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Durable;
@@ -10,76 +9,119 @@ import io.ostraka.server.host.HostDirectory;
 import io.ostraka.server.host.HostFile;
 import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
+import io.ostraka.sharding.zones.ZoneRule;
 import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
-import java.util.Collections;
+import java.util.ArrayList;
+import java.util.Comparator;
+import java.util.HashMap;
 import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Objects;
-import java.util.stream.Collectors;
+import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
-/** Distributes the replica sets of a restore over new hosts. Each starts with one member, and the cluster adds the others. */
+/**
+ * Distributes the replica sets of a restore over new hosts. Each starts with one member, and the cluster adds the others. A host
+ * asks for as many shards as it gets, so the cluster adds no shard.
+ */
 @NullMarked
 final class HostLayout {
-    private final List<String> hosts;
-    private final Map<String, String> hostOfSet = new LinkedHashMap<>();
-    private final Map<String, HostFile.Member> members = new LinkedHashMap<>();
+    /** The limit of {@code --shards}, which leaves a port for a config server. */
+    private static final int MAX_SHARDS = HostRow.MAX_MEMBERS - 1;
 
-    HostLayout(Manifest manifest, List<String> given) {
-        hosts = given.stream()
-                .map(host -> HostAddresses.withDefaultPort(host.strip()).toLowerCase(Locale.ROOT))
+    private final NewHosts hosts;
+    private final RestoredCatalog catalog;
+    private final Set<String> boundZones;
+    private final String configSet;
+    private final Map<String, List<HostFile.Member>> members = new LinkedHashMap<>();
+
+    /** Takes the names of the replica sets, the config servers first. */
+    HostLayout(List<String> sets, RestoredCatalog catalog, NewHosts hosts) {
+        this.hosts = hosts;
+        this.catalog = catalog;
+        configSet = sets.getFirst();
+        boundZones = new TreeSet<>(catalog.boundZones());
+        for (String host : hosts.addresses()) {
+            if (!catalog.boundZones().isEmpty() && !hosts.zones().containsKey(host)) {
+                throw new BackupException("The backup has zones that are bound to hosts: "
+                        + String.join(", ", catalog.boundZones())
+                        + ". Give the zones of each new host as --zones HOST=A,B, or --zones HOST= for none. They are missing for "
+                        + host + ".");
+            }
+            boundZones.addAll(hosts.zonesOf(host));
+            members.put(host, new ArrayList<>());
+        }
+        // The shards with the fewest possible hosts go first, so that others do not take their ports.
+        List<String> order = new ArrayList<>(sets);
+        order.sort(Comparator.comparingInt(set -> allowedHosts(set).size()));
+        order.forEach(this::place);
+    }
+
+    private List<String> allowedHosts(String set) {
+        return hosts.addresses().stream()
+                .filter(host -> ZoneRule.allows(catalog.zonesOf(set), ZoneRule.host(hosts.zonesOf(host), boundZones)))
                 .toList();
-        if (!manifest.isSharded()) {
-            throw new BackupException(
-                    "--start-on needs the backup of a sharded cluster. Move a replica set with 'ostraka sync'.");
+    }
+
+    private void place(String set) {
+        List<String> allowed = allowedHosts(set);
+        if (allowed.isEmpty()) {
+            Set<String> needed = new TreeSet<>(catalog.zonesOf(set));
+            needed.retainAll(boundZones);
+            throw new BackupException("No host in --start-on may hold " + set + ". It needs one with --zones HOST="
+                    + String.join(",", needed) + ".");
         }
-        for (String host : hosts) {
-            if (!HostAddresses.isWellFormed(host)
-                    || !HostAddresses.isWellFormed(HostRow.memberAddresses(host).getLast())) {
-                throw new BackupException("'" + host + "' is not the address of a host, as HOST or HOST:PORT");
-            }
-            if (HostAddresses.isLoopback(host) != HostAddresses.isLoopback(hosts.getFirst())) {
-                throw new BackupException("--start-on cannot mix loopback addresses with others");
-            }
-            if (Collections.frequency(hosts, host) > 1
-                    || HostRow.memberAddresses(host).stream().anyMatch(hosts::contains)) {
-                throw new BackupException(
-                        "Each host in --start-on needs its own port and the " + HostRow.MAX_MEMBERS + " above it");
-            }
-        }
-        List<Manifest.Part> parts = manifest.parts();
-        if (parts.size() > hosts.size() * HostRow.MAX_MEMBERS) {
-            throw new BackupException("--start-on needs at least " + Math.ceilDiv(parts.size(), HostRow.MAX_MEMBERS)
-                    + " hosts for " + parts.size() + " replica sets");
-        }
-        for (int i = 0; i < parts.size(); i++) {
-            String host = hosts.get(i % hosts.size());
-            String set = parts.get(i).replicaSet();
-            hostOfSet.put(set, host);
-            try {
-                members.put(
-                        set,
-                        new HostFile.Member(
-                                set, i == 0, HostRow.memberAddresses(host).get(i / hosts.size()), false));
-            } catch (CommandException e) {
-                throw new BackupException(String.valueOf(e.getMessage()));
+        boolean config = set.equals(configSet);
+        String chosen = null;
+        for (String host : allowed) {
+            long shards =
+                    membersOn(host).stream().filter(member -> !member.config()).count();
+            if ((config || shards < MAX_SHARDS)
+                    && (chosen == null
+                            || membersOn(host).size() < membersOn(chosen).size())) {
+                chosen = host;
             }
         }
+        if (chosen == null) {
+            throw new BackupException("--start-on needs more hosts that may hold " + set + ". Each takes at most "
+                    + MAX_SHARDS + " shards.");
+        }
+        List<HostFile.Member> own = membersOn(chosen);
+        try {
+            own.add(new HostFile.Member(
+                    set, config, HostRow.memberAddresses(chosen).get(own.size()), false));
+        } catch (CommandException e) {
+            throw new BackupException(String.valueOf(e.getMessage()));
+        }
+    }
+
+    private List<HostFile.Member> membersOn(String host) {
+        return Objects.requireNonNull(members.get(host));
+    }
+
+    private int shardsOf(String host) {
+        return (int) membersOn(host).stream()
+                .filter(member -> !member.config() && catalog.isLastingShard(member.set()))
+                .count();
     }
 
     /** Returns the address of each replica set. */
     Map<String, String> addresses() {
-        return members.values().stream().collect(Collectors.toMap(HostFile.Member::set, HostFile.Member::address));
+        Map<String, String> addresses = new HashMap<>();
+        for (List<HostFile.Member> own : members.values()) {
+            own.forEach(member -> addresses.put(member.set(), member.address()));
+        }
+        return addresses;
     }
 
     /** Returns the names of the hosts' directories. */
     List<String> directories() {
-        return hosts.stream().map(HostLayout::directory).toList();
+        return hosts.addresses().stream().map(HostLayout::directory).toList();
     }
 
     private static String directory(String host) {
@@ -89,30 +131,49 @@ final class HostLayout {
     /** Moves the restored members into the directories of their hosts, which get a new cluster ID. */
     void arrange(Path staging) throws IOException {
         String cluster = Ids.system().uuid().toString();
-        HostFile.Member config = members.values().iterator().next();
-        for (String host : hosts) {
+        String configServers = configSet + "/" + addresses().get(configSet);
+        for (String host : hosts.addresses()) {
             Path root = staging.resolve(directory(host));
-            List<HostFile.Member> own = members.values().stream()
-                    .filter(member -> host.equals(hostOfSet.get(member.set())))
-                    .toList();
-            for (HostFile.Member member : own) {
+            for (HostFile.Member member : membersOn(host)) {
                 Path target = HostDirectory.member(root, member.set());
                 var _ = Durable.createDirectories(Objects.requireNonNull(target.getParent()));
                 Durable.syncParent(Files.move(staging.resolve(member.set()), target));
             }
+            HostProfile profile = new HostProfile(null, hosts.zonesOf(host), shardsOf(host));
             HostDirectory.createRestored(
-                    root,
-                    HostFile.restored(
-                            host, cluster, config.set() + "/" + config.address(), hosts, own, HostProfile.OMITTED));
+                    root, HostFile.restored(host, cluster, configServers, hosts.addresses(), membersOn(host), profile));
         }
     }
 
     List<String> startCommands(Path target, boolean secured) {
-        return hosts.stream()
-                .map(host -> "ostraka start --data "
-                        + Reporter.quote(target.resolve(directory(host)).toString()) + " --advertise "
-                        + Reporter.quote(HostAddresses.host(host)) + " --port " + HostRow.port(host)
-                        + (secured || !HostAddresses.isLoopback(host) ? " --keyFile FILE" : ""))
-                .toList();
+        List<String> commands = new ArrayList<>();
+        for (String host : hosts.addresses()) {
+            List<String> zones = hosts.zonesOf(host);
+            commands.add("ostraka start --data "
+                    + Reporter.quote(target.resolve(directory(host)).toString())
+                    + " --advertise " + Reporter.quote(HostAddresses.host(host))
+                    + " --port " + HostRow.port(host)
+                    + " --shards " + shardsOf(host)
+                    + (zones.isEmpty() ? "" : " --zones " + Reporter.quote(String.join(",", zones)))
+                    + (secured || !HostAddresses.isLoopback(host) ? " --keyFile FILE" : ""));
+        }
+        return commands;
+    }
+
+    /** Returns what the start commands do not carry over from the original cluster. */
+    List<String> notes() {
+        List<String> notes = new ArrayList<>();
+        if (!catalog.localities().isEmpty()) {
+            notes.add("The original hosts had localities: " + String.join(", ", catalog.localities())
+                    + ". Add --locality to each command.");
+        }
+        Set<String> unbound = new TreeSet<>();
+        catalog.shards().keySet().forEach(set -> unbound.addAll(catalog.zonesOf(set)));
+        unbound.removeAll(boundZones);
+        if (!unbound.isEmpty()) {
+            notes.add("No host names these zones, so their shards can be on any host: " + String.join(", ", unbound)
+                    + ". To prevent that, restore with --zones.");
+        }
+        return notes;
     }
 }

@@ -53,8 +53,8 @@ public final class RestoreJob {
     private final Manifest manifest;
     private final BsonTimestamp time;
     private final List<Manifest.Part> parts;
-    private final Optional<HostLayout> layout;
-    private final NewAddresses addresses;
+    private final Map<String, String> setAddresses;
+    private final NewHosts startOn;
     private final StoreRestorer restorer;
     private final Reporter reporter;
 
@@ -65,13 +65,14 @@ public final class RestoreJob {
     private final AtomicInteger committed = new AtomicInteger();
     private final AtomicInteger aborted = new AtomicInteger();
     private volatile boolean secured;
+    private volatile RestoredCatalog catalog = RestoredCatalog.EMPTY;
 
     /** Restores the replica sets in {@code only}, or all if it is empty. {@code startOn} names hosts of {@code ostraka start}. */
     public RestoreJob(
             Archive archive,
             RestorePoint point,
             Map<String, String> hosts,
-            List<String> startOn,
+            NewHosts startOn,
             Set<String> only,
             Reporter reporter) {
         this.archive = archive;
@@ -79,8 +80,12 @@ public final class RestoreJob {
         manifest = point.manifest();
         time = point.time();
         restorer = new StoreRestorer(archive, point, reporter);
-        layout = startOn.isEmpty() ? Optional.empty() : Optional.of(new HostLayout(manifest, startOn));
-        addresses = new NewAddresses(manifest, layout.map(HostLayout::addresses).orElse(hosts));
+        setAddresses = hosts;
+        this.startOn = startOn;
+        if (!startOn.addresses().isEmpty() && !manifest.isSharded()) {
+            throw new BackupException(
+                    "--start-on needs the backup of a sharded cluster. Move a replica set with 'ostraka sync'.");
+        }
         parts = manifest.parts().stream()
                 .filter(part -> only.isEmpty() || only.contains(part.replicaSet()))
                 .toList();
@@ -100,6 +105,9 @@ public final class RestoreJob {
         if (archive.store().contains(target)) {
             throw new BackupException("--to must be outside the backup directory");
         }
+        Optional<HostLayout> layout = startOn.addresses().isEmpty() ? Optional.empty() : Optional.of(planHosts(target));
+        NewAddresses addresses =
+                new NewAddresses(manifest, layout.map(HostLayout::addresses).orElse(setAddresses));
         // The copy checks each file too, so none needs to be downloaded or decrypted twice.
         boolean plain = archive.store().plainDirectory().isPresent();
         new ArchiveVerifier(archive, reporter).verify(manifest, parts, time, _ -> plain);
@@ -118,7 +126,7 @@ public final class RestoreJob {
                 Durable.sync(placeholder);
             }
             Durable.sync(target);
-            build(staging);
+            build(staging, addresses);
             if (layout.isPresent()) {
                 layout.get().arrange(staging);
             }
@@ -140,13 +148,46 @@ public final class RestoreJob {
         if (committed.get() + aborted.get() > 0) {
             reporter.result("Prepared transactions: " + committed + " committed, " + aborted + " aborted");
         }
-        reporter.result("Restored to " + manifest.scale().describe(time) + ". Start it with:");
-        layout.map(hosts -> hosts.startCommands(target, secured))
-                .orElseGet(() -> addresses.startCommands(target, parts, secured))
-                .forEach(command -> reporter.result("  " + command));
+        reportHowToStart(target, layout, addresses);
     }
 
-    private void build(Path staging) {
+    /** Restores the config data on its own first, so that missing zones are reported before the shards are read. */
+    private HostLayout planHosts(Path target) throws IOException {
+        boolean existed = Files.exists(target);
+        Archive.createPrivateDirectory(target);
+        try (RestoredStores stores =
+                        new RestoredStores(archive, restorer.point(), target.resolve(UNFINISHED), reporter);
+                Snapshot config = stores.open(parts.getFirst().shard())) {
+            return new HostLayout(
+                    parts.stream().map(Manifest.Part::replicaSet).toList(), RestoredCatalog.read(config), startOn);
+        } catch (BackupException e) {
+            if (!existed) {
+                Files.deleteIfExists(target);
+            }
+            throw e;
+        }
+    }
+
+    private void reportHowToStart(Path target, Optional<HostLayout> layout, NewAddresses addresses) {
+        OriginalTls tls = new OriginalTls(manifest.tlsMode());
+        List<String> commands = layout.isPresent()
+                ? layout.get().startCommands(target, secured)
+                : addresses.startCommands(target, parts, secured);
+        reporter.result("Restored to " + manifest.scale().describe(time) + ". Start it with:");
+        for (String command : commands) {
+            reporter.result("  " + command + (addresses.isEmbedded() ? "" : tls.options()));
+        }
+        reporter.result(tls.note(addresses.isEmbedded()));
+        layout.ifPresent(hosts -> hosts.notes().forEach(reporter::result));
+        for (String set : catalog.shards().keySet()) {
+            if (!catalog.zonesOf(set).isEmpty()) {
+                reporter.result("The directory of " + set + " holds data of these zones: "
+                        + String.join(", ", catalog.zonesOf(set)) + ". Leave no copy of it outside them.");
+            }
+        }
+    }
+
+    private void build(Path staging, NewAddresses addresses) {
         reporter.begin(
                 "Copying checkpoints",
                 parts.stream()
@@ -196,6 +237,9 @@ public final class RestoreJob {
                     reporter.warn("The restored cluster will resume " + pending + " on "
                             + collection.getString("_id").getValue() + ". To exclude it, use --before.");
                 }
+            }
+            if (manifest.isSharded() && part.equals(manifest.parts().getFirst())) {
+                catalog = RestoredCatalog.read(snapshot);
             }
             if (!StoredRows.all(snapshot, USERS).isEmpty()) {
                 secured = true;

@@ -12,6 +12,7 @@ import io.ostraka.node.backup.BackupCheckpoints;
 import io.ostraka.node.backup.BackupProgress;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Change;
+import io.ostraka.node.member.MemberErasure;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
@@ -57,6 +58,7 @@ public final class BackupCommands {
     private final ReplicaSet set;
     private final BackupCheckpoints checkpoints;
     private final BackupProgress progress;
+    private final MemberErasure erasure;
 
     public BackupCommands(
             WriteUnits units,
@@ -64,13 +66,15 @@ public final class BackupCommands {
             PlacementGuard guard,
             ReplicaSet set,
             BackupCheckpoints checkpoints,
-            BackupProgress progress) {
+            BackupProgress progress,
+            MemberErasure erasure) {
         this.units = units;
         this.snapshots = snapshots;
         this.guard = guard;
         this.set = set;
         this.checkpoints = checkpoints;
         this.progress = progress;
+        this.erasure = erasure;
     }
 
     public List<Command<?>> all() {
@@ -187,6 +191,8 @@ public final class BackupCommands {
         try (Snapshot snapshot = snapshots.open()) {
             var _ = requireLease(snapshot, request.lease());
         }
+        // Read first, because a pass that ends later does not reach the checkpoint's files.
+        BsonValue erasedBefore = erasure.report().get("erasedBefore");
         BsonArray files = new BsonArray();
         for (BackupCheckpoints.Entry file : checkpoints.create(request.lease())) {
             files.add(new BsonDocument(
@@ -197,7 +203,8 @@ public final class BackupCommands {
         }
         // The checkpoint contains nothing later than a snapshot that is taken after it.
         try (Snapshot snapshot = snapshots.open()) {
-            return new BsonDocument("time", new BsonTimestamp(snapshot.time())).append("files", files);
+            BsonDocument reply = new BsonDocument("time", new BsonTimestamp(snapshot.time())).append("files", files);
+            return erasedBefore == null ? reply : reply.append("erasedBefore", erasedBefore);
         }
     }
 
