@@ -83,6 +83,6 @@ public final class MemberMonitor {
         return set.known().flatMap(known -> known.member(found)).isPresent()
                 ? "This address leads to another member. If that member has moved, change the hosts with rs.reconfig(). "
                         + DuplicateMember.REMEDY
-                : "The member's data directory was emptied or replaced. The primary resyncs it once it is empty.";
+                : "The member's data directory was emptied or replaced. If it was replaced, keep it, because it may hold the only copy of some writes, and start the member on a new one. The primary then resyncs it.";
     }
 }

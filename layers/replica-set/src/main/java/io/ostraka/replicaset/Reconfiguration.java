@@ -252,14 +252,14 @@ public final class Reconfiguration {
                 .isPresent();
         if (new MemberProbe(member.host(), about).isPrepared()) {
             throw CANNOT_INITIALIZE_NODE_WITH_DATA.because(
-                    "'%s' has run alone, so it can join %s only through replSetInitiate on a server that has run alone too and has the newest data format. Otherwise, empty its directory.",
+                    "'%s' has run alone, so it can join %s only through replSetInitiate on a server that has run alone too and has the newest data format. Otherwise, start it on a new directory, and keep its data, which may be the only copy.",
                     member.host(), set.parts().name());
         }
         if (!ours && !about.getBoolean("free").getValue()) {
             throw CANNOT_INITIALIZE_NODE_WITH_DATA.because(
                     set.isFree()
                             ? "This member is empty, but '%s' has data of replica set %s. Keep that data, which may be the only copy. A primary will resync this member; if there is none, see docs/runbooks/lost-majority.md."
-                            : "'%s' has data already or belongs to a replica set. Only an empty member can join %s.",
+                            : "'%s' has data already or belongs to a replica set. Only an empty member can join %s. Start it on a new directory, and keep that data, which may be the only copy.",
                     member.host(),
                     set.parts().name());
         }

@@ -57,7 +57,7 @@ final class ContainerInitializer {
             String unfinished = Stamp.isIn(dbpath) ? Files.readString(progress) : "";
             if (!unfinished.isEmpty()) {
                 throw new StartRefused("The init script " + unfinished + " did not finish at the first start, and later"
-                        + " scripts did not run. Empty " + dbpath + " to run them again, or delete " + progress
+                        + " scripts did not run. Start on a new volume to run them again, or delete " + progress
                         + " to start without them.");
             }
             List<Path> scripts = scripts();
@@ -167,7 +167,7 @@ final class ContainerInitializer {
         }
         if (process.exitValue() != 0) {
             throw new StartRefused("The init script " + script + " failed with exit code " + process.exitValue()
-                    + ". Correct it, and empty " + dbpath + " to run the scripts again.");
+                    + ". Correct it, and start on a new volume to run the scripts again.");
         }
         return true;
     }

@@ -73,7 +73,7 @@ record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, bool
                         hold(
                                 name,
                                 "absentHost",
-                                "The host may have the files of former members. Start it, or run removeHost and wipe its disk."));
+                                "The host may have the files of former members. Start it. If it is lost, run removeHost, and destroy its files only after that has completed."));
             } else if (!host.getArray("keptData").isEmpty()) {
                 holds.add(hold(name, "keptData", "The host keeps the files of a former member. See listHosts."));
             }

@@ -219,8 +219,9 @@ public final class DataFolder implements AutoCloseable {
         Path store = path.resolve("db");
         boolean created = Files.exists(path.resolve(STORE_CREATED));
         if (created && !recoverable && !Files.exists(store.resolve("CURRENT"))) {
-            throw new FolderRefused(store.resolve("CURRENT") + " is missing. Restore a backup, or empty " + path
-                    + " to start without data.");
+            throw new FolderRefused(
+                    store.resolve("CURRENT") + " is missing. Keep " + path
+                            + ", which may hold the only copy of its data. Put the file back, restore a backup, or start on a new directory.");
         }
         Engine engine = Engine.open(store, resources);
         try {
