@@ -50,6 +50,7 @@ import io.ostraka.sharding.shard.ShardIdentity;
 import io.ostraka.sharding.shard.ShardStateCommands;
 import io.ostraka.sharding.shard.SplitCommand;
 import io.ostraka.sharding.shard.Splitter;
+import io.ostraka.sharding.shard.TenantZoneGuard;
 import io.ostraka.sharding.shard.TransferredCopies;
 import io.ostraka.sharding.shard.VersionCommands;
 import io.ostraka.sharding.shard.WriteBlockCleaner;
@@ -111,6 +112,7 @@ public final class ShardServer implements AutoCloseable {
     private final TaskScope term;
     private final DirectAccessCopier directAccess;
     private final PlacementRefresher refresher;
+    private final TenantZoneGuard tenants;
 
     private volatile boolean primary;
 
@@ -126,6 +128,7 @@ public final class ShardServer implements AutoCloseable {
         operations = parts.operations();
         config = new ConfigLink(parts.client(), member.clock(), this::identity);
         directAccess = new DirectAccessCopier(config, member.rules(), this::identity, !guard.isOfShard());
+        tenants = new TenantZoneGuard(config, member.snapshots(), this::identity);
         LocalPlacements placements = new LocalPlacements(
                 member.snapshots(),
                 member.atomicWrite(),
@@ -248,6 +251,7 @@ public final class ShardServer implements AutoCloseable {
                         config,
                         this::identity,
                         splitter,
+                        tenants,
                         parts.counters(),
                         () -> primary,
                         member.set()::askForNoop));
@@ -305,19 +309,21 @@ public final class ShardServer implements AutoCloseable {
                         _ -> refresher.forgetAbsent(member.snapshots().catalog()));
         transactions.start();
         guard.commitWith(transactions::commitWithEntry);
-        // A config server that is also a shard stores the originals of the parameters.
-        ConfigLink.ClusterCheckListener copier = guard.isOfShard() ? this::copyParameters : (_, _, _) -> {};
         term.task("cluster-check")
                 .interruptible()
-                .start(Trigger.NOW, operation -> config.checkCluster(copier, operation));
+                .start(Trigger.NOW, operation -> config.checkCluster(this::copyParameters, operation));
         term.task("address-reporter")
                 .interruptible()
                 .start(Trigger.NOW, new AddressReporter(config, this::identity, member.set()));
     }
 
     private void copyParameters(CheckClusterRequest request, BsonDocument reply, Operation operation) {
-        new HistoryWindowCopier(config, member.rules()).replied(request, reply, operation);
-        directAccess.replied(request, reply, operation);
+        tenants.replied(reply);
+        // A config server that is also a shard stores the originals of the parameters.
+        if (guard.isOfShard()) {
+            new HistoryWindowCopier(config, member.rules()).replied(request, reply, operation);
+            directAccess.replied(request, reply, operation);
+        }
     }
 
     /**
@@ -370,6 +376,7 @@ public final class ShardServer implements AutoCloseable {
                 () -> member.diskMonitor().status().spareBytes(),
                 member.fsyncLock()::isLocked,
                 () -> mover.capacity(member.parameters().maxConcurrentMigrations())));
+        all.add(tenants.command());
         all.add(HasRunCommand.of(member.sessions()));
         all.addAll(new ShapeCommands(
                         member.snapshots(),

@@ -106,6 +106,13 @@ public record TenantFields(Map<String, String> byDatabase) {
         };
     }
 
+    /** Returns the tenant of a stored document. */
+    public Optional<Tenant> tenantOfDocument(String database, RawDocument document) {
+        String field = byDatabase.get(database);
+        RawCursor value = field == null ? null : find(document, field);
+        return value == null ? Optional.empty() : Tenant.of(database, value);
+    }
+
     private Optional<Tenant> inBulk(RawDocument write, List<RawDocument> namespaces) {
         RawCursor target = write.cursor();
         int index =

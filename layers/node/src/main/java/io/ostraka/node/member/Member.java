@@ -214,8 +214,8 @@ public final class Member implements AutoCloseable {
                 (lsid, number) -> transactions().overtaken(lsid, number));
         transactions = new Transactions(units, sessions, settings.clock());
         validators = Validators.in(() -> context(() -> {}));
-        DocumentPreparer preparer =
-                new DocumentPreparer(settings.ids(), validators, snapshots::search, units::clockReading);
+        DocumentPreparer preparer = new DocumentPreparer(
+                settings.ids(), validators, snapshots::search, settings.guard(), units::clockReading);
         transactionWriters = new TransactionWriters(transactions, snapshots, checks, preparer, collections, sessions);
         inserter = new Inserter(units, checks, preparer, collections, transactionWriters);
         editor = new Editor(units, snapshots, checks, preparer, inserter, transactionWriters);

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 import io.ostraka.command.transaction.GlobalIndexRequests.WriteEntriesRequest;
 import io.ostraka.command.transaction.OneStepCommit;
 import io.ostraka.command.transaction.TransactionId;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -88,6 +89,14 @@ public interface PlacementGuard {
      * @param bytes its size
      */
     default void wrote(CollectionEntry collection, byte[] shardKey, int bytes) {}
+
+    /**
+     * Throws IllegalOperation if a write would take a document of a moved tenant outside its zone.
+     *
+     * @param before empty for an insert
+     */
+    default void checkZone(
+            Operation operation, CollectionEntry collection, Optional<RawDocument> before, RawDocument after) {}
 
     /** An operation begins to wait, as the range of keys it needs is being handed over. For those who count. */
     default void waits(Operation operation, Namespace namespace) {}

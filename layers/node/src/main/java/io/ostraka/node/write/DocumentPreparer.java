@@ -6,8 +6,10 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Ids;
 import io.ostraka.node.catalog.Buckets;
 import io.ostraka.node.catalog.CollectionEntry;
+import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.SearchService;
 import io.ostraka.query.search.SearchIndexSpec;
+import java.util.Optional;
 import java.util.function.LongSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
@@ -18,11 +20,18 @@ public final class DocumentPreparer {
     private final Ids ids;
     private final Validators validators;
     private final Supplier<SearchService> search;
+    private final PlacementGuard guard;
 
     /** Supplies the value that replaces a timestamp of zero. */
     private final LongSupplier timestamps;
 
-    public DocumentPreparer(Ids ids, Validators validators, Supplier<SearchService> search, LongSupplier timestamps) {
+    public DocumentPreparer(
+            Ids ids,
+            Validators validators,
+            Supplier<SearchService> search,
+            PlacementGuard guard,
+            LongSupplier timestamps) {
+        this.guard = guard;
         this.search = search;
         this.ids = ids;
         this.validators = validators;
@@ -35,6 +44,7 @@ public final class DocumentPreparer {
                 ids,
                 bypass.validation() ? Validators.NONE : validators,
                 search,
+                guard,
                 bypass.emptyTimestamps() ? () -> 0 : timestamps);
     }
 
@@ -57,12 +67,14 @@ public final class DocumentPreparer {
     public void validate(CollectionEntry collection, RawDocument document, Operation operation) {
         validators.check(collection, document, operation);
         checkSearchable(collection, document);
+        guard.checkZone(operation, collection, Optional.empty(), document);
     }
 
     /** Throws DocumentValidationFailure if the validator rejects an update. */
     public void validate(CollectionEntry collection, RawDocument before, RawDocument after, Operation operation) {
         validators.check(collection, before, after, operation);
         checkSearchable(collection, after);
+        guard.checkZone(operation, collection, Optional.of(before), after);
     }
 
     /** Throws BadValue if a search index could not hold the document. No command bypasses this. */

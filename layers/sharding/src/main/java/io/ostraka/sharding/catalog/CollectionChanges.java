@@ -522,11 +522,12 @@ public final class CollectionChanges {
     /** Forgets a database that holds nothing any more. */
     public void dropDatabase(String name) {
         if (catalog.database(name).isPresent()) {
-            catalog.store()
-                    .commit(List.of(
-                            new CatalogStore.Change.Delete(ClusterCatalog.DATABASES, new BsonString(name)),
-                            catalog.history().of(name, List.of()),
-                            catalog.changelogEntry("dropDatabase", name, new BsonDocument())));
+            List<CatalogStore.Change> changes = new ArrayList<>(MovedTenant.delete(
+                    catalog.store(), tenant -> tenant.database().equals(name)));
+            changes.add(new CatalogStore.Change.Delete(ClusterCatalog.DATABASES, new BsonString(name)));
+            changes.add(catalog.history().of(name, List.of()));
+            changes.add(catalog.changelogEntry("dropDatabase", name, new BsonDocument()));
+            catalog.store().commit(changes);
         }
     }
 }

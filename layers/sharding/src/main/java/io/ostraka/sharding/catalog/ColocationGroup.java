@@ -56,6 +56,11 @@ public record ColocationGroup(int fields, List<CollectionRow> members) {
                         .findFirst());
     }
 
+    /** Returns the collection whose zone ranges apply to one: the leader of its group, or itself. */
+    public static Namespace leaderOf(ClusterCatalog catalog, Namespace namespace) {
+        return of(catalog, namespace).map(group -> group.leader().namespace()).orElse(namespace);
+    }
+
     /** Throws IllegalOperation if the collection is in a group. {@code action} is a verb phrase. */
     public static void reject(ClusterCatalog catalog, Namespace namespace, String action) {
         if (of(catalog, namespace).isPresent()) {

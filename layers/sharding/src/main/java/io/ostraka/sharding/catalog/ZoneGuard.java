@@ -91,9 +91,7 @@ public final class ZoneGuard {
         Set<String> dedicated = catalog.shards().stream()
                 .flatMap(shard -> shard.dedicatedZone().stream())
                 .collect(Collectors.toSet());
-        Namespace leader = ColocationGroup.of(catalog, namespace)
-                .map(group -> group.leader().namespace())
-                .orElse(namespace);
+        Namespace leader = ColocationGroup.leaderOf(catalog, namespace);
         return rows(catalog, leader).stream()
                 .anyMatch(row -> row.containsKey(FORMER_ZONE)
                         || !dedicated.contains(row.getString("tag").getValue()));

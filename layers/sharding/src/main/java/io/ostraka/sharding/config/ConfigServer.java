@@ -68,6 +68,8 @@ import io.ostraka.sharding.config.shards.RejoinCheck;
 import io.ostraka.sharding.config.shards.ShardCommands;
 import io.ostraka.sharding.config.shards.ShardDrainer;
 import io.ostraka.sharding.config.zones.TenantCommands;
+import io.ostraka.sharding.config.zones.TenantRulesService;
+import io.ostraka.sharding.config.zones.TenantZoneRecorder;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.ZoneViolations;
 import io.ostraka.sharding.config.zones.Zones;
@@ -291,6 +293,7 @@ public final class ConfigServer implements AutoCloseable {
         server.task("chunk-deletions")
                 .every(ChunkDeletions.INTERVAL, server.services.catalog().chunkDeletions()::round);
         server.task("index-consistency").every(limits.indexLooks(), server.indexLooks::round);
+        server.task("tenant-zones").start(Trigger.NOW, new TenantZoneRecorder(server.services)::run);
         server.globalIndexes.start(server.task("global-indexes"));
         server.task("config-addresses")
                 .start(
@@ -365,7 +368,9 @@ public final class ConfigServer implements AutoCloseable {
     public List<Command<?>> commands() {
         List<Command<?>> all = new ArrayList<>();
         all.addAll(new RoutingCommands(services, foreign).all());
-        all.add(foreign.command(() -> clusterId));
+        TenantRulesService tenantRules = new TenantRulesService(services);
+        all.add(tenantRules.command());
+        all.add(foreign.command(() -> clusterId, tenantRules::versions));
         all.addAll(new ChunkCommitCommands(services, moves, balancer::wake).all());
         all.addAll(ChunkQueries.commands(services));
         all.addAll(new ChunkCommands(services, moves).all());
@@ -378,7 +383,7 @@ public final class ConfigServer implements AutoCloseable {
         ZoneCommands ranges = new ZoneCommands(services, zones, balancer::wake);
         all.addAll(ranges.all());
         all.add(new ZoneViolations(services, hosts::settledState).command());
-        all.addAll(new TenantCommands(services, zones, balancer::wake).all());
+        all.addAll(new TenantCommands(services, zones, tenantRules, balancer::wake).all());
         all.addAll(new HandWrittenRows(services, ranges).all());
         all.addAll(new ShardCommands(services, parts.connectionString()).all());
         GlobalUniqueIndexes uniqueIndexes = new GlobalUniqueIndexes(services, globalIndexes);

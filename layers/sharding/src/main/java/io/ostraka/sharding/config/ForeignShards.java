@@ -9,6 +9,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckClusterRequest;
+import io.ostraka.sharding.protocol.TenantRules;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.function.Supplier;
@@ -39,14 +40,14 @@ final class ForeignShards {
         firstCheckDue = Deadline.in(services.clock(), FIRST_CHECK_MILLIS);
     }
 
-    Command<?> command(Supplier<ObjectId> clusterId) {
+    Command<?> command(Supplier<ObjectId> clusterId, Supplier<Optional<BsonDocument>> tenantVersions) {
         return CommandSpec.internal(
                         CheckClusterRequest.NAME, CommandRequirements.Kind.CONTROL, CheckClusterRequest::parse)
                 .handle((request, _) -> {
                     if (!request.clusterId().equals(clusterId.get())) {
                         seenUntil = Deadline.in(services.clock(), MEMORY_MILLIS);
                     }
-                    return new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
+                    BsonDocument reply = new BsonDocument("clusterId", new BsonObjectId(clusterId.get()))
                             .append(
                                     ClusterParameters.SNAPSHOT_HISTORY,
                                     services.settings().snapshotHistory())
@@ -57,6 +58,8 @@ final class ForeignShards {
                                     ClusterParameters.DIRECT_SHARD_ACCESS,
                                     ClusterParameters.directShardAccess(
                                             services.settings().rejectsDirectAccess()));
+                    tenantVersions.get().ifPresent(versions -> reply.append(TenantRules.VERSIONS, versions));
+                    return reply;
                 });
     }
 

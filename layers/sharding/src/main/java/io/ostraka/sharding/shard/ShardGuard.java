@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.STALE_CONFIG;
 import static io.ostraka.core.error.ErrorCode.STALE_DB_VERSION;
 import static io.ostraka.sharding.state.StateCollection.RESHARD_DONORS;
 
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.cluster.RoutingReply;
 import io.ostraka.command.request.cluster.RoutingRequests.GetDatabaseRequest;
 import io.ostraka.command.request.cluster.RoutingRequests.GetRoutingRequest;
@@ -30,6 +31,7 @@ import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.view.CatalogWatch;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.query.output.OutCollection;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.placement.Departures;
 import io.ostraka.sharding.placement.Ownerships;
@@ -62,6 +64,7 @@ public final class ShardGuard implements PlacementGuard {
             ConfigLink config,
             Supplier<Optional<ShardIdentity>> identity,
             Splitter splitter,
+            TenantZoneGuard tenants,
             ShardCounters counters,
             BooleanSupplier isPrimary,
 
@@ -250,6 +253,19 @@ public final class ShardGuard implements PlacementGuard {
     @Override
     public void wrote(CollectionEntry collection, byte[] shardKey, int bytes) {
         parts().splitter().wrote(collection.namespace(), shardKey, bytes);
+    }
+
+    /** The target of an {@code $out} gets its documents under a temporary name, for which {@code moveTenant} has no skip. */
+    @Override
+    public void checkZone(
+            Operation operation, CollectionEntry collection, Optional<RawDocument> before, RawDocument after) {
+        Namespace namespace = collection.namespace();
+        if (!QueryRules.INTERNAL_DATABASES.contains(namespace.database())
+                && !namespace.isSystem()
+                && !OutCollection.isOne(namespace)
+                && parts().isPrimary().getAsBoolean()) {
+            parts().tenants().check(operation, collection, before.orElse(null), after);
+        }
     }
 
     @Override

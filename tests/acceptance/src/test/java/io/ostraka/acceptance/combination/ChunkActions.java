@@ -3,11 +3,13 @@ package io.ostraka.acceptance.combination;
 import static io.ostraka.acceptance.combination.Action.ALWAYS;
 import static io.ostraka.acceptance.combination.Action.SHARDED;
 import static io.ostraka.acceptance.combination.Json.json;
+import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.acceptance.simulation.Deployment;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.BooleanSupplier;
 import java.util.function.LongSupplier;
 import java.util.function.Predicate;
 import org.bson.BsonArray;
@@ -166,8 +168,8 @@ final class ChunkActions {
     /** Takes a field of the shard key for the tenant, moves one of its values to a zone or a shard, and releases it again. */
     private static void moveTenant(Turn turn) {
         Cluster cluster = turn.cluster();
-        String field =
-                turn.pick(List.copyOf(turn.collection().shardKey.orElseThrow().keySet()));
+        List<String> key = List.copyOf(turn.collection().shardKey.orElseThrow().keySet());
+        String field = turn.pick(key);
         BsonValue tenant = turn.collection()
                 .sample(turn.random())
                 .map(document -> document.get(field))
@@ -188,17 +190,39 @@ final class ChunkActions {
                 : json("{moveTenant: '%s', toShard: '%s'}", turn.database(), shard);
         cluster.admin(json("{addShardToZone: '%s', zone: '%s'}", shard, ZONE));
         if (cluster.attempt("admin", move.append("tenant", tenant).append("skip", others))) {
-            balance(turn);
+            if (field.equals(key.getFirst())) {
+                balance(turn);
+            } else {
+                // Random writes would give the tenant new prefixes.
+                assertNewPrefixRejected(turn, key.getFirst(), field, tenant);
+                var _ = balancing(turn).getAsBoolean();
+            }
             cluster.admin(json("{releaseTenant: '%s'}", turn.database()).append("tenant", tenant));
         }
         cluster.admin(json("{removeShardFromZone: '%s', zone: '%s'}", shard, ZONE));
     }
 
+    private static void assertNewPrefixRejected(Turn turn, String first, String field, BsonValue tenant) {
+        BsonDocument sample = turn.collection().sample(turn.random()).orElse(null);
+        if (sample != null && sample.containsKey(first) && sample.containsKey(field)) {
+            BsonDocument document = sample.clone().append(field, tenant).append(first, new BsonString("no range"));
+            BsonDocument insert = json("{insert: '%s', bypassDocumentValidation: true}", turn.name())
+                    .append("documents", new BsonArray(List.of(document)));
+            assertThat(turn.cluster().attempt(turn.database(), insert))
+                    .as("whether a moved tenant's document outside its ranges is accepted")
+                    .isFalse();
+        }
+    }
+
     /** Runs the balancer until it has nothing to do. It is off otherwise, so that members can be compared at rest. */
     private static void balance(Turn turn) {
+        turn.underLoad(balancing(turn));
+    }
+
+    private static BooleanSupplier balancing(Turn turn) {
         Cluster cluster = turn.cluster();
         List<Slot> balanced = turn.model().allowsMigrations() ? sharded(turn.model()) : List.of();
-        turn.underLoad(() -> withBalancer(cluster, () -> balanced.forEach(slot -> awaitCompliance(cluster, slot))));
+        return () -> withBalancer(cluster, () -> balanced.forEach(slot -> awaitCompliance(cluster, slot)));
     }
 
     static List<Slot> sharded(Model model) {

@@ -253,10 +253,11 @@ class TenantTest {
     }
 
     @Test
-    void aMovedTenantIsReportedInCollectionsWithoutItsRanges() {
+    void aMovedTenantIsReportedInSkippedCollections() {
         MongoDatabase saas = database("grown");
         run("{shardCollection: 'grown.first', key: {tenant: 1}}");
-        run("{moveTenant: 'grown', tenant: 't1', toZone: 'US'}");
+        fill(saas.getCollection("plain"));
+        run("{moveTenant: 'grown', tenant: 't1', toZone: 'US', skip: ['plain']}");
         run("{shardCollection: 'grown.follower', key: {tenant: 1}, colocateWith: 'grown.first'}");
         run("{shardCollection: 'grown.later', key: {tenant: 1}}");
         Stream.of("follower", "later", "plain").map(saas::getCollection).forEach(TenantTest::fill);
@@ -264,11 +265,9 @@ class TenantTest {
 
         assertThat(violations("grown", "tenant"))
                 .extracting(each -> List.of(each.get("ns"), each.get("tenant"), each.get("zone"), each.get("shard")))
-                .containsExactly(
-                        List.of("grown.later", "t1", "US", "shard0"), List.of("grown.plain", "t1", "US", "shard0"));
+                .containsExactly(List.of("grown.plain", "t1", "US", "shard0"));
 
         saas.getCollection("plain").drop();
-        run("{moveTenant: 'grown', tenant: 't1', toZone: 'US', skip: ['plans']}");
         assertThat(violations("grown", "tenant")).isEmpty();
         saas.drop();
     }

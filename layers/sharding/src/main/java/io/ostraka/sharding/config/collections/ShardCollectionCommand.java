@@ -13,6 +13,7 @@ import io.ostraka.command.request.CollectionUuid;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Generation;
 import io.ostraka.core.placement.Namespace;
@@ -34,6 +35,7 @@ import io.ostraka.sharding.config.chunks.Colocation;
 import io.ostraka.sharding.config.resharding.IdUniqueness;
 import io.ostraka.sharding.config.services.ConfigServices;
 import io.ostraka.sharding.config.services.HashSelection;
+import io.ostraka.sharding.config.zones.TenantCoverage;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.EvenDistribution;
@@ -224,7 +226,7 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         option.check(services.catalog(), group.leader().namespace())));
         var _ = request.layout.restrict(request.key, request.namespace, request.timeseries.isPresent(), false);
         uniqueIds.check(request.uniqueIds, request.namespace, request.timeseries.isPresent());
-        RawDocument reply = shard(request, operation);
+        RawDocument reply = shardWithTenantRanges(request, operation);
         if (request.uniqueIds.isPresent()) {
             CollectionRow sharded = services.lookup().sharded(request.namespace, operation);
             uniqueIds.check(request.uniqueIds, request.namespace, sharded.isTimeSeries());
@@ -272,6 +274,38 @@ public final class ShardCollectionCommand extends DeclaredCommand<ShardCollectio
                         .isPresent()
                 ? key.withoutBytePlacement()
                 : key;
+    }
+
+    /** The ranges of moved tenants are stored first, so that an empty collection starts with their chunks in their zones. */
+    private RawDocument shardWithTenantRanges(Request request, Operation operation) {
+        ClusterCatalog catalog = services.catalog();
+        Namespace namespace = request.namespace;
+        DatabaseRow database = catalog.database(namespace.database()).orElse(null);
+        if (database == null
+                || !TenantCoverage.isNeeded(services, namespace)
+                || group(request).isPresent()
+                || catalog.collection(namespace)
+                        .filter(row -> !row.isUnsplittable())
+                        .isPresent()) {
+            return shard(request, operation);
+        }
+        ShardId owner = catalog.table(namespace)
+                .map(table -> table.shards().iterator().next())
+                .orElse(database.primary());
+        TenantCoverage tenants =
+                new TenantCoverage(services, namespace, storedKey(request, owner, operation), operation);
+        tenants.store();
+        try {
+            request.conversion.ifPresent(option -> option.check(catalog, namespace));
+            RawDocument reply = shard(request, operation);
+            tenants.store(); // A concurrent moveTenant deletes the ranges of a collection that is not sharded yet.
+            return reply;
+        } catch (CommandException failed) {
+            if (failed.code().kind() == ErrorCode.Kind.USER) {
+                tenants.discard();
+            }
+            throw failed;
+        }
     }
 
     private RawDocument shard(Request request, Operation operation) {

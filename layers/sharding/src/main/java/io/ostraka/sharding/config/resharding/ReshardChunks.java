@@ -13,10 +13,12 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.MovedTenant;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.config.zones.TenantCoverage;
 import io.ostraka.sharding.config.zones.Zones;
 import io.ostraka.sharding.ddl.Distribution;
 import io.ostraka.sharding.ddl.EvenDistribution;
@@ -113,7 +115,7 @@ public final class ReshardChunks {
     private final List<BsonDocument> zones;
 
     /** @throws io.ostraka.core.error.CommandException 2 if the collection has zones and the client does not say which it will have */
-    public ReshardChunks(ConfigServices services, CollectionRow row, Wanted wanted) {
+    public ReshardChunks(ConfigServices services, CollectionRow row, Wanted wanted, Operation operation) {
         this.services = services;
         this.row = row;
         this.wanted = wanted;
@@ -122,15 +124,18 @@ public final class ReshardChunks {
                 .toList();
         List<BsonDocument> present = new Zones(services.store(), services.splits()).rows(row.namespace());
         boolean sameKey = row.key().pattern().equals(wanted.key.pattern());
-        if (wanted.zones.isEmpty() && !present.isEmpty() && !sameKey) {
+        boolean onlyTenants = present.stream()
+                .allMatch(zone -> zone.containsKey(MovedTenant.TENANT) && !zone.containsKey(ZoneGuard.FORMER_ZONE));
+        if (wanted.zones.isEmpty() && !onlyTenants && !sameKey) {
             throw BAD_VALUE.because(
                     "'%s' has zones. Specify their ranges for the new key in 'zones', or pass [] to remove them.",
                     row.namespace());
         }
-        zones = wanted.zones
+        List<BsonDocument> requested = wanted.zones
                 .map(given -> given.stream().map(this::zoneRow).toList())
-                .orElse(present);
-        checkOverlap();
+                .orElse(sameKey ? present : List.of());
+        checkOverlap(requested);
+        zones = new TenantCoverage(services, row.namespace(), wanted.key, operation).addTo(requested);
         if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) {
             ZoneGuard.checkIndexesAreZoned(services.catalog(), row.namespace());
         }
@@ -149,9 +154,9 @@ public final class ReshardChunks {
                 .append("tag", given.getString("zone"));
     }
 
-    private void checkOverlap() {
+    private void checkOverlap(List<BsonDocument> requested) {
         TreeMap<KeyRange, BsonDocument> earlier = new TreeMap<>();
-        for (BsonDocument zone : zones) {
+        for (BsonDocument zone : requested) {
             KeyRange range = ZoneGuard.range(wanted.key, zone);
             for (var other : Arrays.asList(earlier.floorEntry(range), earlier.higherEntry(range))) {
                 if (other != null && range.overlaps(other.getKey())) {

@@ -294,7 +294,7 @@ public final class ReshardCommands {
 
     private ReshardingOperations.Layout layout(
             CollectionRow row, ReshardChunks.Wanted wanted, boolean simpleCollation, Operation operation) {
-        ReshardChunks chunks = new ReshardChunks(services, row, wanted);
+        ReshardChunks chunks = new ReshardChunks(services, row, wanted, operation);
         return new ReshardingOperations.Layout(
                 wanted.key(), chunks.parts(operation), chunks.zoneRows(), simpleCollation, Purpose.RESHARD);
     }

@@ -10,6 +10,7 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.DatabaseRow;
+import io.ostraka.sharding.catalog.MovedTenant;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.config.balancer.Balancer;
@@ -89,6 +90,11 @@ public final class ShardDrainer {
                 throw ZONE_STILL_IN_USE.because(
                         "Cannot remove shard '%s': it is the last shard of zone '%s', which has ranges. Add a "
                                 + "shard with sh.addShardToZone, or remove the ranges.",
+                        id, zone);
+            }
+            if (MovedTenant.anyIn(services.store(), zone)) {
+                throw ZONE_STILL_IN_USE.because(
+                        "Cannot remove shard '%s': it is the last shard of zone '%s', which has tenants. Add a shard with sh.addShardToZone, or run releaseTenant.",
                         id, zone);
             }
         }

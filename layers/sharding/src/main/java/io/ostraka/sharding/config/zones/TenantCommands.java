@@ -5,7 +5,9 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.spec.ShardingSpecs;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.Namespace;
@@ -13,12 +15,15 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
+import io.ostraka.sharding.catalog.MovedTenant;
+import io.ostraka.sharding.catalog.Reshardings;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
@@ -36,13 +41,19 @@ import org.jspecify.annotations.NullMarked;
  * Gives a tenant's ranges in all collections of a database to a zone, in one commit. The balancer then moves the data.
  *
  * <pre>
- * { moveTenant: db, tenant, toZone | toShard, skip: [collection ...]? }  →  { zone, ranges: [{ns, min, max} ...] }
- * { releaseTenant: db, tenant }                                          →  { }
+ * { moveTenant: db, tenant, toZone | toShard, skip: [collection ...]?, prefixes: [{field: value ...} ...]? }
+ *     →  { zone, ranges: [{ns, min, max} ...] }
+ * { releaseTenant: db, tenant }  →  { }
  * </pre>
  */
 @NullMarked
-public record TenantCommands(ConfigServices services, Zones zones, Runnable onChange) {
-    private record Move(Tenant tenant, Optional<String> zone, Optional<ShardId> shard, Set<String> skipped) {
+public record TenantCommands(ConfigServices services, Zones zones, TenantRulesService rules, Runnable onChange) {
+    private record Move(
+            Tenant tenant,
+            Optional<String> zone,
+            Optional<ShardId> shard,
+            Set<String> skipped,
+            List<BsonDocument> prefixes) {
         static Move parse(Fields fields) {
             Move move = new Move(
                     tenantOf(fields),
@@ -50,7 +61,10 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                     fields.string("toShard").map(ShardId::new),
                     fields.array("skip").stream()
                             .map(name -> name.asString().getValue())
-                            .collect(Collectors.toSet()));
+                            .collect(Collectors.toSet()),
+                    fields.documents("prefixes").orElse(List.of()).stream()
+                            .map(RawDocument::toBson)
+                            .toList());
             if (move.zone.isPresent() == move.shard.isPresent()) {
                 throw ErrorCode.INVALID_OPTIONS.because("moveTenant needs either toZone or toShard");
             }
@@ -73,7 +87,8 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                 ShardingSpecs.RELEASE_TENANT
                         .forwarded()
                         .withParser(TenantCommands::tenantOf)
-                        .handle((tenant, operation) -> services.withShardsLocked(operation, () -> release(tenant))));
+                        .handle((tenant, operation) ->
+                                published(services.withShardsLocked(operation, () -> release(tenant)))));
     }
 
     static TenantFields tenantFields(ConfigServices services) {
@@ -86,9 +101,22 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
 
     private BsonDocument move(Move move, Operation operation) {
         String field = tenantFields(services).require(move.tenant.database());
-        List<TenantRanges.Found> found = new TenantRanges(services, move.tenant, field, operation).find(move.skipped);
-        return services.withShardsLocked(
-                operation, () -> services.catalog().betweenDatabaseCreations(() -> assign(move, found)));
+        List<TenantRanges.Found> found = new TenantRanges(
+                        services, move.tenant, field, rangesOf(move.tenant), operation)
+                .find(move.skipped, move.prefixes);
+        return published(services.withShardsLocked(
+                operation, () -> services.catalog().betweenDatabaseCreations(() -> assign(move, found))));
+    }
+
+    private BsonDocument published(BsonDocument reply) {
+        rules.publish();
+        return reply;
+    }
+
+    private List<BsonDocument> rangesOf(Tenant tenant) {
+        return services.store().find(Zones.TAGS, new BsonDocument()).stream()
+                .filter(row -> isOf(row, tenant))
+                .toList();
     }
 
     private BsonDocument assign(Move move, List<TenantRanges.Found> found) {
@@ -96,7 +124,10 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
         String zone = move.zoneName();
         List<CatalogStore.Change> changes = new ArrayList<>();
         List<BsonDocument> ranges = new ArrayList<>();
-        Map<Namespace, TenantZones> edits = released(move.tenant, changes);
+        // A skipped collection keeps its ranges, unless it shares them with a colocated one that moves.
+        Set<String> kept = new HashSet<>(move.skipped);
+        found.forEach(each -> kept.remove(each.collection().namespace().collection()));
+        Map<Namespace, TenantZones> edits = released(move.tenant, kept, changes);
         for (TenantRanges.Found each : found) {
             CollectionRow collection = each.collection();
             if (services.catalog()
@@ -125,7 +156,10 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
             throw ErrorCode.ZONE_NOT_FOUND.because(
                     "No available shard belongs to zone '%s'; add one with sh.addShardToZone", zone);
         }
-        commit("moveTenant", move.tenant, changes, shards.values());
+        if (DataFormat.TENANT_ZONES.isAllowedIn(services.store().formatVersion())) {
+            changes.add(MovedTenant.put(move.tenant, zone, move.skipped));
+        }
+        commit("moveTenant", move.tenant, kept, changes, shards.values());
         return new BsonDocument("zone", new BsonString(zone))
                 .append(
                         "ranges",
@@ -137,9 +171,9 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
     }
 
     private BsonDocument release(Tenant tenant) {
-        List<CatalogStore.Change> changes = new ArrayList<>();
+        List<CatalogStore.Change> changes = new ArrayList<>(MovedTenant.delete(services.store(), tenant::equals));
         Map<ShardId, ShardRow> shards = shardsWithout(tenant);
-        for (TenantZones edit : released(tenant, changes).values()) {
+        for (TenantZones edit : released(tenant, Set.of(), changes).values()) {
             changes.addAll(edit.changes());
             for (BsonDocument row : edit.rows()) {
                 String zone = row.getString("tag").getValue();
@@ -150,15 +184,15 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                 }
             }
         }
-        commit("releaseTenant", tenant, changes, shards.values());
+        commit("releaseTenant", tenant, Set.of(), changes, shards.values());
         return new BsonDocument();
     }
 
-    /** Releases the tenant's ranges in memory. Ranges of collections that are no longer sharded are deleted. */
-    private Map<Namespace, TenantZones> released(Tenant tenant, List<CatalogStore.Change> changes) {
+    /** Releases the tenant's ranges in memory, except in the kept collections. Ranges of collections that are no longer sharded are deleted. */
+    private Map<Namespace, TenantZones> released(Tenant tenant, Set<String> kept, List<CatalogStore.Change> changes) {
         Map<Namespace, TenantZones> edits = new LinkedHashMap<>();
-        for (BsonDocument row : services.store().find(Zones.TAGS, new BsonDocument())) {
-            if (isOf(row, tenant)) {
+        for (BsonDocument row : rangesOf(tenant)) {
+            if (!isIn(kept, row)) {
                 services.catalog()
                         .collection(Namespace.parse(row.getString("ns").getValue()))
                         .filter(collection -> !collection.isUnsplittable())
@@ -171,7 +205,18 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
         return edits;
     }
 
+    private static boolean isIn(Set<String> collections, BsonDocument row) {
+        return collections.contains(
+                Namespace.parse(row.getString("ns").getValue()).collection());
+    }
+
     private TenantZones edit(CollectionRow collection) {
+        RetainedLayout.reject(collection, "change a tenant's zone in");
+        if (Reshardings.isMarked(collection)) {
+            throw ErrorCode.RESHARD_COLLECTION_IN_PROGRESS.because(
+                    "Cannot change a tenant's zone while '%s' is being resharded, which replaces its ranges. Retry it afterwards.",
+                    collection.namespace());
+        }
         return new TenantZones(
                 collection.namespace(), collection.key(), zones.rows(collection.namespace()), services.ids()::objectId);
     }
@@ -227,7 +272,7 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
     }
 
     /** A resharding or updateZoneKeyRange can give a dedicated shard's zone ranges that do not record the tenant. */
-    private void checkDedicatedZoneUnused(Tenant tenant, Collection<ShardRow> after) {
+    private void checkDedicatedZoneUnused(Tenant tenant, Set<String> kept, Collection<ShardRow> after) {
         List<String> ending = services.catalog().shards().stream()
                 .filter(shard -> shard.isDedicatedTo(tenant))
                 .flatMap(shard -> shard.dedicatedZone().stream())
@@ -236,6 +281,11 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
         for (String zone : ending) {
             RetainedLayout.checkZoneUnused(services.store(), zone);
             for (BsonDocument row : zones.rowsOf(zone)) {
+                if (isOf(row, tenant) && isIn(kept, row)) {
+                    throw ErrorCode.ZONE_STILL_IN_USE.because(
+                            "Cannot end the shard's dedication, because the skipped '%s' keeps the tenant in zone '%s'. Omit it from skip, or run releaseTenant first.",
+                            row.getString("ns").getValue(), zone);
+                }
                 if (!isOf(row, tenant)) {
                     throw ErrorCode.ZONE_STILL_IN_USE.because(
                             "Cannot end the shard's dedication, because zone '%s' has a range of '%s' that moveTenant did not assign. Remove it with sh.removeRangeFromZone, or give it another zone.",
@@ -250,8 +300,13 @@ public record TenantCommands(ConfigServices services, Zones zones, Runnable onCh
                 && row.getString("ns").getValue().startsWith(tenant.database() + ".");
     }
 
-    private void commit(String what, Tenant tenant, List<CatalogStore.Change> changes, Collection<ShardRow> shards) {
-        checkDedicatedZoneUnused(tenant, shards);
+    private void commit(
+            String what,
+            Tenant tenant,
+            Set<String> kept,
+            List<CatalogStore.Change> changes,
+            Collection<ShardRow> shards) {
+        checkDedicatedZoneUnused(tenant, kept, shards);
         shards.stream()
                 .filter(shard -> !shard.equals(services.catalog().shard(shard.id())))
                 .forEach(shard -> changes.add(new CatalogStore.Change.Put(ClusterCatalog.SHARDS, shard.document())));

@@ -27,6 +27,7 @@ import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
 import java.util.stream.Collectors;
+import java.util.stream.IntStream;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
@@ -45,7 +46,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class TenantRanges {
     /** The most combinations that the key fields before the tenant field may have in a collection. */
-    private static final int MAX_PREFIXES = 64;
+    static final int MAX_PREFIXES = 64;
 
     record Bounds(BsonDocument min, BsonDocument max) {}
 
@@ -55,6 +56,7 @@ final class TenantRanges {
     private final ConfigServices services;
     private final Tenant tenant;
     private final String field;
+    private final List<BsonDocument> assigned;
     private final Operation operation;
 
     /** The reason for which each collection cannot move, by its name. */
@@ -63,7 +65,10 @@ final class TenantRanges {
     /** The values that precede the tenant, by the names of their fields. They also apply where it has no documents yet. */
     private final Map<List<String>, Set<List<BsonValue>>> prefixes = new HashMap<>();
 
-    TenantRanges(ConfigServices services, Tenant tenant, String field, Operation operation) {
+    /** @param assigned the tenant's present documents in {@code config.tags} */
+    TenantRanges(
+            ConfigServices services, Tenant tenant, String field, List<BsonDocument> assigned, Operation operation) {
+        this.assigned = assigned;
         this.services = services;
         this.tenant = tenant;
         this.field = field;
@@ -71,13 +76,12 @@ final class TenantRanges {
     }
 
     /** Throws IllegalOperation, and names every collection that cannot move and is not skipped. */
-    List<Found> find(Set<String> skipped) {
+    List<Found> find(Set<String> skipped, List<BsonDocument> givenPrefixes) {
         Map<String, CollectionRow> sharded = new TreeMap<>();
         services.catalog().collections(Optional.of(tenant.database())).stream()
                 .filter(row -> !row.isUnsplittable() && !GlobalIndex.holdsEntries(row.namespace()))
                 .forEach(row -> sharded.put(name(row), row));
-        Set<String> all = new TreeSet<>(sharded.keySet());
-        all.addAll(collectionsOnPrimary());
+        Set<String> all = allCollections(services, tenant.database(), operation);
         for (String name : skipped) {
             if (!all.remove(name)) {
                 throw ErrorCode.NAMESPACE_NOT_FOUND.because(
@@ -91,19 +95,23 @@ final class TenantRanges {
                             row -> position(row).ifPresent(position -> positions.put(name, position)),
                             () -> unsuitable.put(name, "it is not sharded"));
         }
+        givenPrefixes.forEach(this::addGiven);
         Map<Namespace, Found> found = new LinkedHashMap<>();
         positions.forEach((name, position) -> {
             CollectionRow row = Objects.requireNonNull(sharded.get(name));
             List<String> before = row.key().fields().subList(0, position);
             Set<List<BsonValue>> values = prefixes.getOrDefault(before, Set.of());
             if (values.isEmpty()) {
-                unsuitable.put(name, "no document of the tenant shows its value of " + String.join(", ", before));
+                unsuitable.put(
+                        name,
+                        "neither prefixes nor a document of the tenant shows its value of "
+                                + String.join(", ", before));
             }
             CollectionRow leader = group(row).map(ColocationGroup::leader).orElse(row);
             List<Bounds> ranges = found.computeIfAbsent(leader.namespace(), _ -> new Found(leader, new ArrayList<>()))
                     .ranges();
             values.stream()
-                    .map(prefix -> bounds(leader.key(), prefix))
+                    .map(prefix -> bounds(leader.key(), prefix, tenant.value()))
                     .filter(range -> !ranges.contains(range))
                     .forEach(ranges::add);
         });
@@ -118,17 +126,49 @@ final class TenantRanges {
         return List.copyOf(found.values());
     }
 
+    private void addGiven(BsonDocument prefix) {
+        Set<List<BsonValue>> values = prefixes.get(List.copyOf(prefix.keySet()));
+        if (values == null || prefix.values().stream().anyMatch(BsonValue::isArray)) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "Each document in prefixes must have one value for each field that precedes '%s' in a shard key of '%s', but one has the fields %s",
+                    field, tenant.database(), prefix.keySet());
+        }
+        values.add(List.copyOf(prefix.values()));
+    }
+
+    /** Returns the tenant's ranges in a collection under a new key, or empty if that key does not keep it in a few. */
+    Optional<List<Bounds>> under(Namespace namespace, ShardKey key) {
+        int position = key.fields().indexOf(field);
+        if (position < 0 || !readPrefixes(namespace, key, position)) {
+            return Optional.empty();
+        }
+        return Optional.of(prefixes.getOrDefault(key.fields().subList(0, position), Set.of()).stream()
+                .map(prefix -> bounds(key, prefix, tenant.value()))
+                .distinct()
+                .toList());
+    }
+
     private static String name(CollectionRow row) {
         return row.namespace().collection();
     }
 
-    private List<String> collectionsOnPrimary() {
-        ShardId primary = services.catalog()
-                .database(tenant.database())
-                .orElseThrow(
-                        () -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", tenant.database()))
+    /** Returns the names of a database's collections, sharded or not. */
+    static Set<String> allCollections(ConfigServices services, String database, Operation operation) {
+        Document list =
+                new Document("listCollections", 1).append("nameOnly", true).append("$db", database);
+        Set<String> names =
+                new TreeSet<>(collectionNames(read(services, primary(services, database), list, operation.deadline())));
+        services.catalog().collections(Optional.of(database)).stream()
+                .filter(row -> !row.namespace().isSystem())
+                .forEach(row -> names.add(name(row)));
+        return names;
+    }
+
+    private static ShardId primary(ConfigServices services, String database) {
+        return services.catalog()
+                .database(database)
+                .orElseThrow(() -> ErrorCode.NAMESPACE_NOT_FOUND.because("Database '%s' does not exist", database))
                 .primary();
-        return collectionNames(read(primary, new Document("listCollections", 1).append("nameOnly", true)));
     }
 
     /** Returns the names of the users' collections in a reply of {@code listCollections}. */
@@ -159,7 +199,7 @@ final class TenantRanges {
             unsuitable.put(name(row), "its shard key " + row.key() + " lacks the tenant field");
         } else if (group.filter(found -> position >= found.fields()).isPresent()) {
             unsuitable.put(name(row), "it is colocated by fewer fields than reach the tenant field");
-        } else if (!readPrefixes(row, position)) {
+        } else if (!readPrefixes(row.namespace(), row.key(), position)) {
             unsuitable.put(
                     name(row),
                     "the fields before the tenant field in " + row.key() + " have more than " + MAX_PREFIXES
@@ -169,30 +209,50 @@ final class TenantRanges {
     }
 
     /** Returns false if there are too many. */
-    private boolean readPrefixes(CollectionRow row, int position) {
-        List<String> before = row.key().fields().subList(0, position);
+    private boolean readPrefixes(Namespace namespace, ShardKey key, int position) {
+        List<String> before = key.fields().subList(0, position);
         Set<List<BsonValue>> ofTenant = prefixes.computeIfAbsent(
                 before, _ -> new TreeSet<>(Comparator.comparing(BsonArray::new, ValueOrder.ORDER)));
         if (before.isEmpty()) {
             ofTenant.add(List.of());
             return true;
         }
-        if (before.contains("_id") || distinct(row, before, new Document()).size() > MAX_PREFIXES) {
+        if (before.contains("_id")
+                || distinct(namespace, key, before, new Document()).size() > MAX_PREFIXES) {
             return false;
         }
-        ofTenant.addAll(distinct(row, before, new Document(row.key().fields().get(position), tenant.value())));
+        ofTenant.addAll(
+                distinct(namespace, key, before, new Document(key.fields().get(position), tenant.value())));
+        assigned.forEach(row -> assignedPrefix(row, before).ifPresent(ofTenant::add));
         return true;
     }
 
-    private Set<List<BsonValue>> distinct(CollectionRow row, List<String> fields, Document filter) {
-        List<Document> values = fields.stream()
+    /** Returns the values of these fields in a range that the tenant has already. A hashed field does not show its value. */
+    private Optional<List<BsonValue>> assignedPrefix(BsonDocument row, List<String> fields) {
+        BsonDocument min = row.getDocument("min");
+        return services.catalog()
+                .collection(Namespace.parse(row.getString("ns").getValue()))
+                .map(CollectionRow::key)
+                .filter(key -> key.fields().indexOf(field) == fields.size()
+                        && key.fields().subList(0, fields.size()).equals(fields)
+                        && IntStream.range(0, fields.size()).noneMatch(key::isHashed))
+                .map(_ -> fields.stream().map(min::get).toList());
+    }
+
+    /** Returns the expressions for the values that a shard key takes from these fields. */
+    static List<Document> keyValues(ShardKey key, List<String> fields) {
+        return fields.stream()
                 .map(name -> new Document(
                         "$ifNull",
                         List.of(
                                 "$" + name,
-                                new Document("$literal", row.key().defaults().get(name, BsonNull.VALUE)))))
+                                new Document("$literal", key.defaults().get(name, BsonNull.VALUE)))))
                 .toList();
-        Document aggregate = new Document("aggregate", row.namespace().collection())
+    }
+
+    private Set<List<BsonValue>> distinct(Namespace namespace, ShardKey key, List<String> fields, Document filter) {
+        List<Document> values = keyValues(key, fields);
+        Document aggregate = new Document("aggregate", namespace.collection())
                 .append(
                         "pipeline",
                         List.of(
@@ -200,7 +260,12 @@ final class TenantRanges {
                                 new Document("$group", new Document("_id", values)),
                                 new Document("$limit", MAX_PREFIXES + 1)))
                 .append("collation", new Document("locale", "simple"));
-        return services.catalog().table(row.namespace()).map(RoutingTable::shards).orElse(Set.of()).stream()
+        return services
+                .catalog()
+                .table(namespace)
+                .map(RoutingTable::shards)
+                .orElseGet(() -> Set.of(primary(services, tenant.database())))
+                .stream()
                 .flatMap(shard -> read(shard, aggregate).stream())
                 .map(group -> List.copyOf(group.getArray("_id")))
                 .collect(Collectors.toSet());
@@ -219,14 +284,14 @@ final class TenantRanges {
                 .toList();
     }
 
-    private Bounds bounds(ShardKey key, List<BsonValue> prefix) {
+    static Bounds bounds(ShardKey key, List<BsonValue> prefix, BsonValue tenant) {
         BsonDocument min = key.bounds().min();
         for (int i = 0; i <= prefix.size(); i++) {
-            BsonValue value = i < prefix.size() ? prefix.get(i) : tenant.value();
+            BsonValue value = i < prefix.size() ? prefix.get(i) : tenant;
             min.put(key.fields().get(i), key.boundValue(i, value));
         }
         String name = key.fields().get(prefix.size());
-        BsonValue value = key.boundValue(prefix.size(), tenant.value());
+        BsonValue value = key.boundValue(prefix.size(), tenant);
         BsonValue next = key.isHashed(prefix.size()) && value.asInt64().getValue() < Long.MAX_VALUE
                 ? new BsonInt64(value.asInt64().getValue() + 1)
                 : successor(value);

@@ -5,6 +5,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.MovedTenant;
 import io.ostraka.sharding.catalog.ZoneGuard;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -27,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class TenantZones {
-    static final String TENANT = "tenant";
+    private static final String TENANT = MovedTenant.TENANT;
     private static final String FORMER_ZONE = ZoneGuard.FORMER_ZONE;
 
     private final Namespace namespace;
@@ -56,6 +57,14 @@ final class TenantZones {
                 BsonDocument min = takeNeighbor(row, "min", "max");
                 BsonDocument max = takeNeighbor(row, "max", "min");
                 rows.add(row(min, max, row.getString(FORMER_ZONE)));
+            }
+        }
+    }
+
+    void releaseAll() {
+        for (BsonDocument row : rows()) {
+            if (row.containsKey(TENANT)) {
+                release(row.get(TENANT));
             }
         }
     }
@@ -96,6 +105,11 @@ final class TenantZones {
             add(row(from, reached, name).append(TENANT, tenant).append(FORMER_ZONE, row.get("tag")));
         }
         add(row(reached, max, name).append(TENANT, tenant));
+    }
+
+    /** Whether one of the tenant's ranges starts at a bound. */
+    boolean isAssigned(BsonValue tenant, BsonDocument min) {
+        return rangesOf(tenant).stream().anyMatch(row -> compare(bound(row, "min"), min) == 0);
     }
 
     List<BsonDocument> rangesOf(BsonValue tenant) {

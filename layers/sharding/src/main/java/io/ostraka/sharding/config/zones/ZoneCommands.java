@@ -21,6 +21,7 @@ import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
+import io.ostraka.sharding.catalog.MovedTenant;
 import io.ostraka.sharding.catalog.RetainedLayout;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
@@ -126,6 +127,11 @@ public final class ZoneCommands {
             throw ZONE_STILL_IN_USE.because(
                     "Shard '%s' is the last shard of zone '%s', which has ranges. Remove them first with "
                             + "sh.removeRangeFromZone.",
+                    shard.id(), request.zone);
+        }
+        if (!others && MovedTenant.anyIn(services.store(), request.zone)) {
+            throw ZONE_STILL_IN_USE.because(
+                    "Shard '%s' is the last shard of zone '%s', which has tenants. Run releaseTenant first.",
                     shard.id(), request.zone);
         }
         if (!others) {
