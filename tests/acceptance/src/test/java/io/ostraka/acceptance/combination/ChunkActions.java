@@ -205,10 +205,13 @@ final class ChunkActions {
     private static void assertNewPrefixRejected(Turn turn, String first, String field, BsonValue tenant) {
         BsonDocument sample = turn.collection().sample(turn.random()).orElse(null);
         if (sample != null && sample.containsKey(first) && sample.containsKey(field)) {
-            BsonDocument document = sample.clone().append(field, tenant).append(first, new BsonString("no range"));
+            BsonDocument document = sample.clone()
+                    .append("_id", new BsonString("no range"))
+                    .append(field, tenant)
+                    .append(first, new BsonString("no range"));
             BsonDocument insert = json("{insert: '%s', bypassDocumentValidation: true}", turn.name())
                     .append("documents", new BsonArray(List.of(document)));
-            assertThat(turn.cluster().attempt(turn.database(), insert))
+            assertThat(turn.cluster().attempt(turn.database(), insert, ErrorCode.DUPLICATE_KEY))
                     .as("whether a moved tenant's document outside its ranges is accepted")
                     .isFalse();
         }

@@ -10,6 +10,7 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.sharding.hosts.HostProfile;
+import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -107,12 +108,12 @@ class HostZonesTest {
 
     @Test
     @Tag("long")
-    void aRestoredShardThatHasNotStartedKeepsItsHost() throws Exception {
+    void aRestoredClusterKeepsItsBoundZonesAndTheHostOfAnUnstartedShard() throws IOException {
         Path archive = directory.resolve("archive");
         try (HostGroup original = new HostGroup(directory.resolve("original"), 3)) {
             original.start(0, 2);
             original.start(1, 0);
-            original.start(2, 0);
+            original.start(2, new HostProfile(null, List.of("eu"), 0));
             original.init(0);
             ToolRun.succeeds("backup", "--uri", original.uri(0), "--to", archive);
         }
@@ -120,7 +121,16 @@ class HostZonesTest {
         try (HostGroup hosts = new HostGroup(target, 3);
                 MongoClient client = MongoClients.create(hosts.uri(0))) {
             String addresses = hosts.address(0) + "," + hosts.address(1);
-            ToolRun.succeeds("restore", "--from", archive, "--to", target, "--start-on", addresses);
+            ToolRun.succeeds(
+                    "restore",
+                    "--from",
+                    archive,
+                    "--to",
+                    target,
+                    "--start-on",
+                    addresses,
+                    "--zones=" + hosts.address(0) + "=",
+                    "--zones=" + hosts.address(1) + "=");
             Admin admin = new Admin(client);
             Path elsewhere = Files.move(hosts.directory(1), directory.resolve("elsewhere"));
             var first = hosts.start(0, 1);
@@ -129,7 +139,9 @@ class HostZonesTest {
                     () -> first.monitored().getFirst().health().whyNotReady().isEmpty());
 
             Awaiting.await(PATIENCE, () -> problems(admin).contains("shardNotStarted"));
-            assertThat(admin.run("{listHosts: 1}")).containsEntry("settled", false);
+            assertThat(admin.run("{listHosts: 1}"))
+                    .containsEntry("settled", false)
+                    .containsEntry("boundZones", List.of("eu"));
 
             hosts.start(1, 1);
             Awaiting.await(PATIENCE, () -> admin.config("hosts").countDocuments() == 2);

@@ -34,13 +34,13 @@ public record TenantZoneRecorder(ConfigServices services) {
         for (String database : databases) {
             if (services.catalog().database(database).isPresent()) {
                 Set<String> names = TenantRanges.allCollections(services, database, operation);
-                var _ = services.withShardsLocked(operation, () -> record(database, names));
+                var _ = services.withShardsLocked(operation, () -> storeDerived(database, names));
             }
         }
         return Trigger.DONE;
     }
 
-    private boolean record(String database, Set<String> collections) {
+    private boolean storeDerived(String database, Set<String> collections) {
         for (MovedTenant moved : MovedTenant.of(services.store(), database)) {
             if (moved.skipped() == null) {
                 Set<String> skipped = new TreeSet<>(collections);

@@ -63,8 +63,9 @@ final class TenantZones {
 
     void releaseAll() {
         for (BsonDocument row : rows()) {
-            if (row.containsKey(TENANT)) {
-                release(row.get(TENANT));
+            BsonValue tenant = row.get(TENANT);
+            if (tenant != null) {
+                release(tenant);
             }
         }
     }
