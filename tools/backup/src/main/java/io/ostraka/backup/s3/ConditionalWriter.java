@@ -33,13 +33,13 @@ final class ConditionalWriter {
     }
 
     void put(String name, String md5, RequestBody body) {
-        String tag = bucket.run("write", name, client -> put(client, name, md5, body));
-        if (tag != null) {
-            remember(name, tag);
-        }
+        bucket.run("write", name, client -> {
+            put(client, name, md5, body);
+            return true;
+        });
     }
 
-    private @Nullable String put(S3Client client, String name, String md5, RequestBody body) throws IOException {
+    private void put(S3Client client, String name, String md5, RequestBody body) throws IOException {
         String expected = rememberedTag(name);
         for (int attempt = 1; attempt <= MAX_ATTEMPTS; attempt++) {
             lock.check(client);
@@ -51,7 +51,8 @@ final class ConditionalWriter {
                     .ifNoneMatch(expected == null ? "*" : null)
                     .build();
             try {
-                return client.putObject(request, body).eTag();
+                remember(name, client.putObject(request, body).eTag());
+                return;
             } catch (S3Exception e) {
                 boolean deleted = expected != null && e instanceof NoSuchKeyException;
                 if (!deleted && e.statusCode() != HttpURLConnection.HTTP_PRECON_FAILED) {

@@ -96,7 +96,7 @@ class HostLayoutTest {
             a=eu a=us | twice
             """)
     void malformedZonesAreRejected(String options, String message) {
-        assertThatThrownBy(() -> NewHosts.parse(HOSTS, List.of(options.split(" "))))
+        assertThatThrownBy(() -> NewHosts.parse(HOSTS, List.of(options.split(" ", -1))))
                 .hasMessageContaining(message);
     }
 
