@@ -140,7 +140,9 @@ public final class DamagedMember {
                     .toList();
             for (var probe : probes) {
                 Optional<MemberProbe> other = operation.await(probe).filter(found -> found.hasMember(self));
-                if (other.isPresent() && other.get().state() == MemberState.PRIMARY) {
+                if (other.isPresent()
+                        && other.get().state() == MemberState.PRIMARY
+                        && !other.get().isOutdated()) {
                     // Proves that it has a majority without this member.
                     calls.noop(other.get().host(), ReplicaSet.bounded(operation, ELECTION_WAIT_MILLIS));
                     return true;

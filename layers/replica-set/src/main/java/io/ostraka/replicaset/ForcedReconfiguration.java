@@ -115,12 +115,13 @@ final class ForcedReconfiguration {
         return new BsonDocument();
     }
 
-    /** A majority whose members all have priority 0 never elects a primary. */
+    /** A majority whose members all have priority 0, or are all outdated, never elects a primary. */
     private boolean canBePrimary(MemberProbe member) {
         return member.state() == MemberState.PRIMARY
-                || present.member(member.id())
-                        .map(ReplicaSetConfig.Member::isElectable)
-                        .orElse(true);
+                || (!member.isOutdated()
+                        && present.member(member.id())
+                                .map(ReplicaSetConfig.Member::isElectable)
+                                .orElse(true));
     }
 
     private boolean isSelf(MemberProbe member) {
@@ -297,7 +298,9 @@ final class ForcedReconfiguration {
 
     private StoredConfig identify() {
         for (MemberProbe found : byHost.values()) {
+            // An outdated copy serves nothing, and its host sets it aside once the new group has a primary.
             if (!found.isFree()
+                    && !(found.isOutdated() && !found.isInGroupOf(set) && !isWanted(found))
                     && !(found.isInGroupOf(set) && isWanted(Objects.requireNonNull(running.get(found.id()))))) {
                 throw rejected(
                         found.isInGroupOf(set)

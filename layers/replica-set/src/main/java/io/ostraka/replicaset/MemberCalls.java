@@ -10,6 +10,7 @@ import io.ostraka.replicaset.MemberRequests.MemberStatusRequest;
 import io.ostraka.replicaset.MemberRequests.NoopRequest;
 import io.ostraka.replicaset.MemberRequests.PromiseRequest;
 import io.ostraka.replicaset.MemberRequests.RaftRequest;
+import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
@@ -21,6 +22,7 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -44,6 +46,7 @@ final class MemberCalls implements RaftTransport {
     private final Map<UUID, String> moved = new ConcurrentHashMap<>();
     private volatile Supplier<Map<UUID, String>> configuration = Map::of;
     private volatile Consumer<BsonArray> superseded = _ -> {};
+    private volatile Predicate<LogPosition> candidates = _ -> true;
     private volatile Map<UUID, String> configured = Map.of();
 
     MemberCalls(Supplier<ClusterClient> client, Clock clock) {
@@ -134,6 +137,15 @@ final class MemberCalls implements RaftTransport {
         return ClusterClient.wasRefused(failed)
                 ? new RaftTransport.RefusedException(failed)
                 : new IOException(failed.getMessage(), failed);
+    }
+
+    void limitCandidates(Predicate<LogPosition> allowed) {
+        candidates = allowed;
+    }
+
+    @Override
+    public boolean allowsCandidate(LogPosition logEnd) {
+        return candidates.test(logEnd);
     }
 
     void onSuperseded(Consumer<BsonArray> listener) {

@@ -2,9 +2,11 @@ package io.ostraka.replicaset;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +23,12 @@ public interface MemberData {
 
     /** Commits changes to {@code admin.system.replset} atomically. Even an empty write first waits for earlier ones. */
     void write(List<BsonDocument> upserts, List<BsonValue> deletedIds, Operation operation);
+
+    /** Commits documents of {@code admin.system.replset}, but only in the term in which they were derived. */
+    void update(Supplier<List<BsonDocument>> upserts, Operation operation);
+
+    /** The last positions of the latest terms whose end this process has applied. */
+    List<LogPosition> termEnds();
 
     /** Whether the member stores only users, roles and what a server of its kind writes by itself. */
     boolean holdsOnlyUsers(boolean configServer);

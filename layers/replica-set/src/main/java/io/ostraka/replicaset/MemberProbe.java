@@ -32,6 +32,7 @@ record MemberProbe(String host, BsonDocument status) {
     private static final String INTERIM_LEADER = "interimLeader";
     private static final String REACHED = "reached";
     private static final String PREPARED = "prepared";
+    private static final String OUTDATED = "outdated";
     private static final String DAMAGED = "damaged";
     private static final String CHANGING_MEMBERS = "changingMembers";
 
@@ -93,6 +94,9 @@ record MemberProbe(String host, BsonDocument status) {
                 .append("date", new BsonDateTime(Integer.toUnsignedLong(time.getTime()) * 1000));
         if (set.prepared.includesSelf()) {
             about.append(PREPARED, BsonBoolean.TRUE);
+        }
+        if (set.history().isOutdated()) {
+            about.append(OUTDATED, BsonBoolean.TRUE);
         }
         MemberDisks.describe(set, about);
         set.raft()
@@ -167,6 +171,11 @@ record MemberProbe(String host, BsonDocument status) {
     /** Whether the member is an interim leader that is not resyncing any member. */
     boolean isIdleInterimLeader() {
         return isInterimLeader() && BsonBoolean.FALSE.equals(status.get(CHANGING_MEMBERS));
+    }
+
+    /** See {@link MemberHistory#isOutdated}. */
+    boolean isOutdated() {
+        return status.containsKey(OUTDATED);
     }
 
     boolean isFree() {

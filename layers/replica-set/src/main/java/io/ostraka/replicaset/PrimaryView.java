@@ -28,6 +28,9 @@ public record PrimaryView(String primary, String group, long term, int version, 
     /** The internal command that returns this record. */
     public static final String COMMAND = "_ostrakaPrimaryView";
 
+    /** The field with the {@link Lineage} in the reply to that command. */
+    public static final String LINEAGE = "lineage";
+
     /** The silence of a member that the primary does not replicate to. */
     public static final long UNKNOWN = -1;
 
@@ -41,6 +44,24 @@ public record PrimaryView(String primary, String group, long term, int version, 
      * @param silenceMillis the time since its last reply
      */
     public record Entry(String address, boolean votes, boolean caughtUp, long silenceMillis) {}
+
+    /**
+     * What a host needs beside the view to judge the data of a member. Reports to the config servers omit it.
+     *
+     * @param voterIds the member IDs of the Raft group's voters
+     */
+    public record Lineage(History history, List<String> voterIds) {
+        public static Lineage read(ReplicaSet set) {
+            List<RaftMember> members =
+                    set.raft().map(raft -> raft.membership().members()).orElse(List.of());
+            return new Lineage(
+                    set.history().current(),
+                    members.stream()
+                            .filter(RaftMember::votes)
+                            .map(member -> member.id().toString())
+                            .toList());
+        }
+    }
 
     /** Asks the other members how far they are. Throws NotWritablePrimary unless this member is the primary throughout. */
     public static PrimaryView read(ReplicaSet set, Operation operation) {

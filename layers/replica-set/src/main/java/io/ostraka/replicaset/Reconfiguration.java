@@ -284,6 +284,9 @@ public final class Reconfiguration {
             readdress(operation);
             ReplicaSetConfig present = set.config().orElseThrow(ReplicaSet::notInitialized);
             ReplicaSetConfig next = checked(present, wanted, force);
+            if (force && set.history().isDisputed()) {
+                set.parts().data().update(set.history()::superseding, operation);
+            }
             replace(present, next, force, force ? Map.of() : notRunning(present, next, operation), 0, operation);
         });
         set.leadershipPolicy().stepDownIfUnelectable(operation);

@@ -71,6 +71,7 @@ public final class ReplicaSet {
     private final SwitchingGroup group;
     private final Reconfiguration changes;
     private final SetIdentity identity;
+    private final MemberHistory history;
     private final boolean hadData;
     private final StandaloneMode standalone;
     private final MemberMonitor monitor;
@@ -100,6 +101,8 @@ public final class ReplicaSet {
         group = new SwitchingGroup(first);
         changes = new Reconfiguration(this);
         identity = new SetIdentity(this);
+        history = new MemberHistory(this);
+        calls.limitCandidates(history::allowsCandidate);
         superseded = new SupersededGroups(this);
         calls.onSuperseded(superseded::received);
         damaged = new DamagedMember(parts.folder(), parts.address());
@@ -227,6 +230,15 @@ public final class ReplicaSet {
 
     public SetIdentity identity() {
         return identity;
+    }
+
+    public MemberHistory history() {
+        return history;
+    }
+
+    /** Whether this member may act for its shard or config servers. */
+    public boolean mayServeCluster() {
+        return identity.isAttached() && !history.isDisputed();
     }
 
     /** Whether this member was in a replica set when it opened. */

@@ -6,6 +6,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.time.Duration;
+import java.util.ArrayList;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
@@ -237,10 +238,9 @@ public final class SetIdentity {
                     : set.known().orElseThrow();
             ReplicaSetConfig config = known.config()
                     .with(Math.clamp((long) known.config().version() + VERSION_STEP, 1, Integer.MAX_VALUE), set.term());
-            data.write(
-                    List.of(new StoredConfig(config, known.ids()).toBson()),
-                    List.of(DETACHED, PendingRestore.ID, PendingRestore.TIME_ID),
-                    operation);
+            List<BsonDocument> documents = new ArrayList<>(set.history().superseding());
+            documents.add(new StoredConfig(config, known.ids()).toBson());
+            data.write(documents, List.of(DETACHED, PendingRestore.ID, PendingRestore.TIME_ID), operation);
             LogEvent.log(LOG.atWarn(), 20_000_912, "Replica set {replicaSet} has rejoined its cluster", set.name());
             set.group().tell();
         });

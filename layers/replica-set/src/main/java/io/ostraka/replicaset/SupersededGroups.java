@@ -10,6 +10,7 @@ import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.UUID;
 import java.util.concurrent.atomic.AtomicBoolean;
@@ -67,7 +68,10 @@ public final class SupersededGroups {
         BsonArray groups = all();
         groups.add(new BsonString(replaced.toString()));
         BsonDocument list = new BsonDocument("_id", new BsonString(FIELD)).append("groups", groups);
-        set.parts().data().write(List.of(list, next.toBson()), List.of(), operation);
+        List<BsonDocument> documents = new ArrayList<>(set.history().superseding());
+        documents.add(list);
+        documents.add(next.toBson());
+        set.parts().data().write(documents, List.of(), operation);
     }
 
     /** Handles another member's list. The calling thread belongs to the group, so it cannot close it. */

@@ -313,6 +313,12 @@ public final class Router implements AutoCloseable {
         services.config().set().moveTo(connectionString);
     }
 
+    /** Forgets all cached routing information, as {@code flushRouterConfig} does. */
+    public void flush() {
+        services.cache().flush();
+        services.shards().flush();
+    }
+
     public Health health() {
         return health;
     }

@@ -93,7 +93,7 @@ final class ClusterInit {
             Path folder = HostDirectory.member(host.directory().root(), CONFIG_SET);
             if (Files.exists(folder)) {
                 String name = host.settings().process().ids().objectId().toHexString();
-                host.kept().take(CONFIG_SET, folder, name, false);
+                host.kept().take(CONFIG_SET, folder, name, Optional.empty());
             }
             host.directory()
                     .update(file -> HostFile.empty(file.address()).given(HostProfile.OMITTED.over(file.profile())));
@@ -111,10 +111,9 @@ final class ClusterInit {
     }
 
     private boolean hasOtherCluster(Operation operation) {
-        String own = host.directory().file().cluster();
         for (Peers.Answer answer : host.peers().identify(host.hints(), operation)) {
             HostReport.Identity identity = answer.identity();
-            if (identity != null && identity.configServers() != null && !Objects.equals(identity.cluster(), own)) {
+            if (identity != null && identity.configServers() != null) {
                 return true;
             }
         }

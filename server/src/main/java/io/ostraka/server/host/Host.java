@@ -53,7 +53,9 @@ public final class Host implements AutoCloseable {
     private static final long RESTART_CHECK_MILLIS = 6_000;
 
     private static final String OTHER_CLUSTER =
-            "The config servers at the addresses that this host knows belong to another cluster. Start its own, or start this host with an empty directory.";
+            "The config servers at the addresses that this host knows belong to another cluster. This host may hold the only copy of some data, so keep its directory. See docs/runbooks/outdated-host.md.";
+    private static final String COPY =
+            "Another process is reachable at this host's address, so this one is a copy, and does not serve. See docs/runbooks/outdated-host.md.";
     private static final String INIT_UNFINISHED =
             "The creation of this cluster has not finished. If it was interrupted, repeat 'ostraka init' on this host, or start a host of --join that has a cluster.";
 
@@ -76,6 +78,9 @@ public final class Host implements AutoCloseable {
     private final HostDirectory directory;
     private final ServerGroup servers;
     private final Peers peers;
+    private final Witness witness;
+    private final HostProblems problems;
+    private final HistoryExchange exchange;
     private final KeptData kept;
     private final HostRoom room;
     private final ClusterInit init = new ClusterInit(this);
@@ -83,6 +88,7 @@ public final class Host implements AutoCloseable {
     private final TaskRunner runner;
     private final TaskScope tasks;
     private final Task reporting;
+    private final Task comparing;
     private final Map<String, HostedMember> members = new ConcurrentHashMap<>();
     private CompletableFuture<Optional<String>> restartCheck = CompletableFuture.completedFuture(Optional.empty());
     private final ReentrantLock changing = new ReentrantLock();
@@ -92,14 +98,18 @@ public final class Host implements AutoCloseable {
     private Host(HostSettings settings, HostDirectory directory) {
         this.settings = settings;
         this.directory = directory;
-        servers = new ServerGroup(StorageResources.openForHost(settings.storage(), settings.directory()));
-        peers = new Peers(settings.process());
-        kept = new KeptData(settings.directory(), peers);
-        room = new HostRoom(settings);
-        reporter = new HostReporter(this);
         runner = new TaskRunner(settings.clock());
         tasks = runner.newScope();
         reporting = tasks.task("host-report");
+        comparing = tasks.task("host-histories").onPlatformThread();
+        witness = new Witness(directory, comparing::wake);
+        problems = new HostProblems(this);
+        exchange = new HistoryExchange(this);
+        servers = new ServerGroup(StorageResources.openForHost(settings.storage(), settings.directory()));
+        peers = new Peers(settings.process(), new HostIntroduction(this, ""));
+        kept = new KeptData(settings.directory(), peers);
+        room = new HostRoom(settings);
+        reporter = new HostReporter(this);
     }
 
     /**
@@ -144,6 +154,9 @@ public final class Host implements AutoCloseable {
             if (reporter.hasMetOtherCluster() && !WITHOUT_CLUSTER.contains(command)) {
                 throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because("%s", OTHER_CLUSTER);
             }
+            if (exchange.isDisplaced() && !WITHOUT_CLUSTER.contains(command)) {
+                throw ErrorCode.HOST_UNREACHABLE.because("%s", COPY);
+            }
             return execution.get();
         });
         guideRouter();
@@ -151,12 +164,16 @@ public final class Host implements AutoCloseable {
             LogEvent.log(LOG.atWarn(), 20_012_507, "{reason}", INIT_UNFINISHED);
         }
         router.router().health().add(this::problem);
+        for (String code : HostProblems.CODES) {
+            router.router().health().add(() -> problems.warning(code));
+        }
         router.router().health().setRestartCheck(this::whyNotRestartable);
         if (!init.isUnfinished()) {
             startStoredMembers();
         }
         room.measure();
         tasks.task("host-room").onPlatformThread().every(Duration.ofSeconds(1), _ -> room.measure());
+        comparing.start(Trigger.NOW, exchange);
         reporting.start(Trigger.NOW, reporter);
         tasks.task("kept-data").onPlatformThread().start(Trigger.NOW, operation -> {
             try {
@@ -180,12 +197,13 @@ public final class Host implements AutoCloseable {
                 settings.server(
                         settings.address(),
                         "",
+                        new HostIntroduction(this, ""),
                         new BsonDocument(),
                         parameters,
                         settings.process().hooks()),
                 configServers,
                 Optional.of(HostDirectory.own(settings.directory())),
-                List.of(identify, init.command()));
+                List.of(identify, init.command(), exchange.command()));
     }
 
     private HostReport.Identity identity() {
@@ -204,12 +222,14 @@ public final class Host implements AutoCloseable {
                 settings.server(
                         member.address(),
                         Objects.requireNonNull(directory.file().cluster()),
+                        new HostIntroduction(this, member.set()),
                         RoleOptions.member(own)
                                 .with(HostRow.port(member.address()))
                                 .parsed(),
                         memberParameters,
                         new MemberHooks(settings.process().hooks())),
-                own);
+                own,
+                opened -> witness.attach(member.set(), opened.set()));
     }
 
     private record MemberHooks(ProcessHooks process) implements ProcessHooks {
@@ -283,7 +303,7 @@ public final class Host implements AutoCloseable {
                 kept.list(),
                 room.spareBytes(),
                 room.takenAddresses(),
-                new HostReport.Details(HostProfile.OMITTED.over(file.requested())));
+                new HostReport.Details(HostProfile.OMITTED.over(file.requested()), problems.list()));
     }
 
     /** Stores the cluster and the new members before any of them starts. */
@@ -304,6 +324,7 @@ public final class Host implements AutoCloseable {
             }
             return next;
         });
+        Optional.ofNullable(orders.details()).ifPresent(witness::follow);
         guideRouter();
         if (joins) {
             LogEvent.log(
@@ -324,8 +345,16 @@ public final class Host implements AutoCloseable {
                         .useConfigServers(config, Optional.ofNullable(file.catalogId())));
     }
 
+    /** Makes the router forget what it has learned from a history that has lost. */
+    void flushRouter() {
+        servers.routers().getFirst().router().flush();
+    }
+
     private Optional<Health.Problem> problem() {
-        if (reporter.hasMetOtherCluster()) {
+        if (exchange.isDisplaced()) {
+            return Optional.of(Health.Problem.notReady(HostProblems.COPY, COPY));
+        }
+        if (reporter.hasMetOtherCluster() || (problems.hasMetOtherCluster() && orders().isEmpty())) {
             return Optional.of(Health.Problem.notReady("otherCluster", OTHER_CLUSTER));
         }
         if (directory.file().initializing()) {
@@ -412,6 +441,26 @@ public final class Host implements AutoCloseable {
         return peers;
     }
 
+    Witness witness() {
+        return witness;
+    }
+
+    HostProblems problems() {
+        return problems;
+    }
+
+    boolean allowsMembers() {
+        return exchange.allowsMembers();
+    }
+
+    boolean isDisplaced() {
+        return exchange.isDisplaced();
+    }
+
+    boolean isRemoved() {
+        return reporter.isRemoved();
+    }
+
     HostRoom room() {
         return room;
     }
@@ -437,6 +486,7 @@ public final class Host implements AutoCloseable {
         List.copyOf(members.values()).forEach(HostedMember::stopTasks);
         servers.stopRouters();
         servers.handOver(); // A home host can have got a primary back meanwhile.
+        witness.saveLast();
         peers.close();
         servers.close();
         directory.close();

@@ -49,7 +49,7 @@ public final class HostDirectory implements AutoCloseable {
                     + stored.orElseThrow().address()
                     + ", and cannot start as " + address
                     + ". Correct --advertise and --port. To change a host's address,"
-                    + " start a new host with an empty directory, and run removeHost for this one.");
+                    + " start a new host with another directory, and run removeHost for this one.");
         }
         try {
             PrivateFiles.createDirectory(root);
@@ -96,7 +96,7 @@ public final class HostDirectory implements AutoCloseable {
                                                     .orElseThrow(
                                                             () -> new FolderRefused(
                                                                     "The file " + path
-                                                                            + " is damaged. If the other hosts have all data, start this one with an empty directory.")))))
+                                                                            + " is damaged. Keep this directory, and start the host with a new one; the other hosts then rebuild its members.")))))
                     : Optional.empty();
         } catch (IOException e) {
             throw new FolderRefused("The file " + path + " cannot be read: " + e, e);

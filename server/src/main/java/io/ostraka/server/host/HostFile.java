@@ -79,7 +79,7 @@ public record HostFile(
     }
 
     HostFile following(HostOrders orders) {
-        HostProfile stored = orders.profile();
+        HostOrders.Details details = orders.details();
         return new HostFile(
                 address,
                 orders.cluster(),
@@ -88,8 +88,8 @@ public record HostFile(
                 orders.configServers(),
                 orders.hosts(),
                 members,
-                stored == null ? profile : stored,
-                stored == null ? requested : null);
+                details == null ? profile : details.profile(),
+                details == null ? requested : null);
     }
 
     HostFile with(Member member) {

@@ -75,6 +75,9 @@ final class HostReporter implements Task.Step {
 
     @Override
     public Trigger run(Operation operation) {
+        if (!host.allowsMembers()) {
+            return Trigger.after(BUSY_INTERVAL);
+        }
         if (host.init().isUnfinished() && !host.init().abandonForOtherCluster(operation)) {
             return Trigger.after(INTERVAL);
         }
@@ -152,7 +155,10 @@ final class HostReporter implements Task.Step {
     /** The config servers may have moved while this host was away. Only hosts of its own cluster are believed. */
     private void askForConfigServers(Operation operation) {
         HostFile file = directory.file();
-        List<String> others = Stream.concat(file.hosts().stream(), host.hints().stream())
+        // An older copy of a host may know none of the current ones, except as the voters of what it has seen.
+        Stream<String> voters = host.witness().all().stream().flatMap(seen -> seen.voters().stream());
+        List<String> others = Stream.of(file.hosts().stream(), host.hints().stream(), voters)
+                .flatMap(addresses -> addresses)
                 .filter(other -> !other.equals(file.address()))
                 .distinct()
                 .collect(Collectors.toCollection(ArrayList::new));

@@ -10,6 +10,7 @@ import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
+import io.ostraka.wire.auth.Introduction;
 import io.ostraka.wire.common.ProcessHooks;
 import java.nio.file.Path;
 import java.util.List;
@@ -42,7 +43,12 @@ public record HostSettings(
 
     /** Returns the settings of the router or member at an address. */
     ProcessSettings server(
-            String at, String cluster, BsonDocument role, StartParameters parameters, ProcessHooks hooks) {
+            String at,
+            String cluster,
+            Introduction introduction,
+            BsonDocument role,
+            StartParameters parameters,
+            ProcessHooks hooks) {
         BsonDocument shown = process.shown().clone();
         role.forEach((name, section) ->
                 shown.put(name, merge(shown.getDocument(name, new BsonDocument()), section.asDocument())));
@@ -61,7 +67,7 @@ public record HostSettings(
                 process.clock(),
                 process.ids(),
                 process.security(),
-                Optional.of(new ProcessSettings.OnHost(at, cluster)));
+                Optional.of(new ProcessSettings.OnHost(at, cluster, introduction)));
     }
 
     private static BsonDocument merge(BsonDocument section, BsonDocument more) {

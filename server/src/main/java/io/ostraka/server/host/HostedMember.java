@@ -11,10 +11,10 @@ import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
+import io.ostraka.replicaset.History;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
-import io.ostraka.replicaset.RaftFolder;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.StartRefused;
@@ -22,8 +22,6 @@ import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostsState;
 import io.ostraka.storage.StorageFailure;
-import io.ostraka.storage.directory.FolderRefused;
-import io.ostraka.storage.directory.Stamp;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Files;
@@ -32,7 +30,6 @@ import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Predicate;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
@@ -62,6 +59,7 @@ final class HostedMember {
     private final Task supervisor;
     private final Task viewer;
     private final Task mover;
+    private final Task recorder;
 
     private volatile @Nullable MemberProcess process;
     private volatile @Nullable String error;
@@ -90,6 +88,7 @@ final class HostedMember {
         supervisor = tasks.task("supervise-" + set).onPlatformThread();
         viewer = tasks.task("view-" + set);
         mover = tasks.task("move-" + set);
+        recorder = tasks.task("epoch-" + set);
     }
 
     void start() {
@@ -104,10 +103,32 @@ final class HostedMember {
             refreshView(operation);
             return pause();
         });
+        recorder.every(INTERVAL, operation -> {
+            try {
+                led().filter(_ -> !host.init().isUnfinished())
+                        .ifPresent(found -> found.history()
+                                .recordEpoch(operation.task("epoch", Deadline.in(clock, CHANGE_TIMEOUT_MILLIS))));
+            } catch (CommandException e) {
+                operation.checkAlive(); // Otherwise it has stepped down, or tries again.
+            }
+        });
         mover.start(Trigger.NOW, operation -> {
             advanceStep(operation);
             return pause();
         });
+    }
+
+    void superviseSoon() {
+        supervisor.wake();
+    }
+
+    /** Stops or resumes the member's work for the cluster, after the host has compared histories. */
+    void followHistories() {
+        try {
+            running().ifPresent(found -> found.member().set().history().updateServices());
+        } catch (CommandException | StorageFailure closingOrFailing) {
+            supervisor.wake();
+        }
     }
 
     private Trigger pause() {
@@ -128,8 +149,12 @@ final class HostedMember {
             fail(current.failure().orElseThrow());
             close();
         }
+        if (!host.allowsMembers()) {
+            close();
+            return Trigger.after(INTERVAL);
+        }
         running().ifPresent(found -> unsynced = found.member().set().hasNoData());
-        if (retireIfRemoved(operation)) {
+        if (retireIfReplaced(operation)) {
             tasks.end();
             return Trigger.DONE;
         }
@@ -158,6 +183,7 @@ final class HostedMember {
             host.room().noteListening(address);
             openedNanos = clock.nanos();
             opened.member().set().group().watch(viewer::wake);
+            opened.member().set().group().watch(recorder::wake);
         } catch (StartRefused e) {
             if (e.isPortInUse()) {
                 host.room().noteTaken(address);
@@ -173,6 +199,7 @@ final class HostedMember {
     }
 
     private void fail(Throwable cause) {
+        host.witness().detach(set);
         error = Objects.requireNonNullElse(cause.getMessage(), cause.toString());
         backoffMillis = Math.clamp(2 * backoffMillis, INTERVAL.toMillis(), MAX_BACKOFF_MILLIS);
         reopenNanos = clock.nanos() + TimeUnit.MILLISECONDS.toNanos(backoffMillis);
@@ -188,6 +215,7 @@ final class HostedMember {
     private void close() {
         MemberProcess current = process;
         if (current != null) {
+            host.witness().detach(set);
             host.servers().stop(current);
             process = null;
         }
@@ -211,15 +239,16 @@ final class HostedMember {
             }
             host.directory().update(file -> file.with(new HostFile.Member(set, config, address, false)));
             viewer.wake();
+            recorder.wake();
         }
     }
 
-    /** A replica set that was recovered or copied is left alone until an operator has attached it. */
+    /** A replica set that was recovered or copied is left alone until an operator has attached it, and so is a disputed one. */
     Optional<ReplicaSet> led() {
         return running()
                 .filter(found -> found.member().isLeader())
                 .map(found -> found.member().set())
-                .filter(found -> found.identity().isAttached())
+                .filter(ReplicaSet::mayServeCluster)
                 .filter(_ -> host.directory()
                         .file()
                         .member(set)
@@ -278,61 +307,32 @@ final class HostedMember {
         }
     }
 
-    /** Moves the data away if the replica set is retired, or if its primary confirms that this member is not in it. */
-    private boolean retireIfRemoved(Operation operation) throws IOException {
+    /** Moves the data away if the replica set is retired, or if its primary shows that this member cannot be part of it. */
+    private boolean retireIfReplaced(Operation operation) throws IOException {
         HostOrders.Order order = order().orElse(null);
-        if (order == null) {
-            return false;
-        }
-        boolean assigned = address.equals(order.address());
         Optional<ReplicaSet> opened = running().map(found -> found.member().set());
-        boolean empty =
-                opened.filter(found -> found.state() == MemberState.STARTUP).isPresent();
-        boolean follows =
-                opened.filter(found -> found.catchUp().obstacle().isEmpty()).isPresent();
-        boolean mayHaveData = opened.isPresent() ? !empty : RaftFolder.hasLog(folder);
-        if (!order.retired() && ((assigned && (follows || !mayHaveData)) || !isRemoved(order, assigned, operation))) {
+        // Only an open member shows what it holds.
+        if (order == null
+                || (opened.isEmpty() && error == null)
+                || !(order.retired() || new Replacement(host, order, address, folder, opened).isCertain(operation))) {
             return false;
         }
+        Optional<History.Write> applied = opened.map(found -> found.history().lastWrite());
         close();
         if (Files.exists(folder)) {
             // The part of a cancelled copy can be what fills the disk.
             boolean worthless = (unsynced || Directories.list(folder, ".*").isEmpty())
                     && Directories.list(folder, "ostraka\\.(damaged|diverged).*")
                             .isEmpty();
-            host.kept()
-                    .take(
-                            set,
-                            folder,
-                            host.settings().process().ids().objectId().toHexString(),
-                            worthless);
+            String name = host.settings().process().ids().objectId().toHexString();
+            if (worthless) {
+                host.kept().discard(set, folder, name);
+            } else {
+                host.kept().take(set, folder, name, applied);
+            }
         }
         host.forget(set);
         return true;
-    }
-
-    private boolean isRemoved(HostOrders.Order order, boolean assigned, Operation operation) throws IOException {
-        String primary = order.primary();
-        if (primary == null || primary.equals(address)) {
-            return false;
-        }
-        try {
-            String id = Stamp.isIn(folder) ? Stamp.read(folder).memberId().toString() : "";
-            Predicate<PrimaryView> lacksMember = found -> !found.ids().contains(id)
-                    && (assigned || found.member(address).isEmpty());
-            // The first request saves the primary a write while this member is only behind.
-            return lacksMember.test(host.peers().view(set, primary, operation))
-                    && lacksMember.test(host.peers().confirmedView(set, primary, operation));
-        } catch (CommandException e) {
-            operation.checkAlive();
-            return false;
-        } catch (FolderRefused unreadableId) {
-            return !assigned
-                    && host.peers()
-                            .confirmedView(set, primary, operation)
-                            .member(address)
-                            .isEmpty();
-        }
     }
 
     /** Whether the replica set would keep a caught-up majority if this member stopped now. */
@@ -341,7 +341,8 @@ final class HostedMember {
                 .flatMap(found -> found.member().set().primary())
                 .or(() -> order().map(HostOrders.Order::primary));
         try {
-            return primary.map(found -> host.peers().view(set, found, operation))
+            return primary.map(
+                            found -> host.peers().primary(set, found, operation).view())
                     .map(found -> found.member(address).isEmpty() || found.keepsMajorityWithout(address))
                     .orElse(false);
         } catch (CommandException e) {

@@ -7,18 +7,22 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.replicaset.History;
 import io.ostraka.replicaset.MemberRequests;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.wire.auth.Introduction;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import io.ostraka.wire.transport.FrameBounds;
 import io.ostraka.wire.transport.Sockets;
 import java.util.Collection;
 import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
 import org.bson.BsonBoolean;
@@ -42,13 +46,16 @@ final class Peers implements AutoCloseable {
             HostReport.@Nullable Identity identity,
             @Nullable CommandException error) {}
 
+    /** A primary's view. Unless it runs 0.8.0, it also states its history, and the member IDs of its Raft group's voters. */
+    record Primary(PrimaryView view, @Nullable History history, List<String> voterIds) {}
+
     private final ClusterClient client;
     private volatile String lastPrimary = "";
 
     /** The last primary that belonged to another cluster. Any other one is tried first. */
     private volatile String foreignPrimary = "";
 
-    Peers(ProcessSettings process) {
+    Peers(ProcessSettings process, Introduction introduction) {
         client = new ClusterClient(new ClusterClient.Parts(
                 process.network().isPresent()
                         ? process.network().get()
@@ -56,7 +63,7 @@ final class Peers implements AutoCloseable {
                                 FrameBounds.DEFAULT,
                                 process.clock(),
                                 process.security().tls()),
-                process.key(),
+                process.key().introducedBy(introduction),
                 new HybridClock(process.clock()),
                 process.clock(),
                 process.ids(),
@@ -78,6 +85,25 @@ final class Peers implements AutoCloseable {
                 return new Answer(host, null, e);
             }
         });
+    }
+
+    /** Sends this host's histories to several hosts at once, and returns the replies by the address that was asked. */
+    Map<String, HistoryExchange.Message> exchange(
+            Collection<String> hosts, HistoryExchange.Message own, Operation operation) {
+        BsonDocument command = new BsonDocument(HistoryExchange.COMMAND, Records.encode(own));
+        Map<String, HistoryExchange.Message> replies = new ConcurrentHashMap<>();
+        var _ = inParallel(hosts, operation, host -> {
+            try {
+                replies.put(
+                        host,
+                        Records.decode(
+                                HistoryExchange.Message.class, call(client, host, command, TIMEOUT_MILLIS, operation)));
+                return true;
+            } catch (CommandException absentOrOfEarlierRelease) {
+                return false;
+            }
+        });
+        return replies;
     }
 
     static <T, R> List<R> inParallel(Collection<T> inputs, Operation operation, Function<T, R> work) {
@@ -130,21 +156,31 @@ final class Peers implements AutoCloseable {
         return primary;
     }
 
-    PrimaryView view(String set, String primary, Operation operation) {
+    Primary primary(String set, String address, Operation operation) {
         BsonDocument command = new BsonDocument(PrimaryView.COMMAND, new BsonInt32(1));
-        return Records.decode(
-                PrimaryView.class, call(client.restrictedTo(set), primary, command, VIEW_TIMEOUT_MILLIS, operation));
+        BsonDocument reply = call(client.restrictedTo(set), address, command, VIEW_TIMEOUT_MILLIS, operation);
+        PrimaryView view = Records.decode(PrimaryView.class, reply);
+        if (!reply.containsKey(PrimaryView.LINEAGE)) {
+            return new Primary(view, null, List.of()); // Possible only before DataFormat.HOST_HISTORIES.
+        }
+        PrimaryView.Lineage lineage = Records.decode(PrimaryView.Lineage.class, reply.getDocument(PrimaryView.LINEAGE));
+        return new Primary(view, lineage.history(), lineage.voterIds());
     }
 
-    /** Returns the view of a primary that has just committed a write, and so has not been replaced. */
-    PrimaryView confirmedView(String set, String primary, Operation operation) {
+    /** Describes a primary that has just committed a write, and so has not been replaced. */
+    Primary confirmedPrimary(String set, String address, Operation operation) {
+        confirm(set, address, operation);
+        return primary(set, address, operation);
+    }
+
+    /** Throws unless a member can commit a write. */
+    void confirm(String set, String address, Operation operation) {
         var _ = call(
                 client.restrictedTo(set),
-                primary,
+                address,
                 new MemberRequests.NoopRequest().toBson(),
                 VIEW_TIMEOUT_MILLIS,
                 operation);
-        return view(set, primary, operation);
     }
 
     private static BsonDocument call(

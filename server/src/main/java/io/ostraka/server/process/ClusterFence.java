@@ -91,6 +91,7 @@ final class ClusterFence {
         checkAddressee(operation);
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
+            set.history().checkUndisputed();
             binding.ifPresent(check -> check.enforce(operation.request()));
         }
         boolean routed = operation.options().shardVersion().isPresent()

@@ -108,8 +108,8 @@ final class ClusterRole {
                     .once(operation -> identity.awaitAttached(new RestoreCheck(parts.client())::confirms, operation));
             return () -> {};
         });
-        BooleanSupplier mayAct =
-                () -> identity.isAttached() && binding.map(BindingCheck::passes).orElse(true);
+        BooleanSupplier mayAct = () -> parts.member().set().mayServeCluster()
+                && binding.map(BindingCheck::passes).orElse(true);
         services.addWhen(mayAct, term -> {
             ShardServer leading = newShardServer(parts, term);
             leading.start();
@@ -171,7 +171,7 @@ final class ClusterRole {
         sections.put(
                 "shardedIndexConsistency",
                 () -> config.get().map(ConfigServer::indexConsistency).orElseGet(BsonDocument::new));
-        member.primaryServices().addWhen(member.set().identity()::isAttached, term -> {
+        member.primaryServices().addWhen(member.set()::mayServeCluster, term -> {
             MemberStore store = store(member, term.operation());
             store.prepare();
             ConfigServer leading;

@@ -37,6 +37,7 @@ import io.ostraka.node.member.MemberSettings;
 import io.ostraka.node.placement.PlacementGuard;
 import io.ostraka.node.transaction.Transactions;
 import io.ostraka.replicaset.DamagedMember;
+import io.ostraka.replicaset.DivergedFiles;
 import io.ostraka.replicaset.RaftFolder;
 import io.ostraka.replicaset.SetOpening;
 import io.ostraka.replication.FlowControl;
@@ -189,7 +190,9 @@ public final class MemberProcess implements AutoCloseable {
                     () -> Stamp.fresh(
                             Version.PROGRAM, process.ids().uuid(), process.ids().uuid()),
                     // A host reopens a member by itself, and must not wipe one that an operator has to look at.
-                    error -> !(process.host().isPresent() && hasFailedEntry(settings.folder))
+                    // It also decides itself whether a diverged member or its primary has the cluster's history.
+                    error -> !(process.host().isPresent()
+                                    && (hasFailedEntry(settings.folder) || DivergedFiles.hasDiverged(settings.folder)))
                             && canResync(error, process.clock()));
             opened.add(member::close);
             dataCheck.accept(member);

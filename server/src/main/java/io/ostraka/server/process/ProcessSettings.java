@@ -8,6 +8,7 @@ import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.script.QuickJsSandbox;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.auth.Introduction;
 import io.ostraka.wire.client.ClientLimits;
 import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
@@ -58,7 +59,7 @@ public record ProcessSettings(
      * @param address at which others reach it, whichever addresses it listens on
      * @param cluster the ID of the host's cluster; only a config server uses it
      */
-    public record OnHost(String address, String cluster) {}
+    public record OnHost(String address, String cluster, Introduction introduction) {}
     /** The key of a cluster that was given none: who reaches the port may act as a member, as without a key file in MongoDB. */
     public static final ClusterKey OPEN_KEY = ClusterKey.OPEN;
 
@@ -74,6 +75,9 @@ public record ProcessSettings(
         bindIps = List.copyOf(bindIps);
         arguments = List.copyOf(arguments);
         key = security.key().orElse(key);
+        if (host.isPresent()) {
+            key = key.introducedBy(host.get().introduction());
+        }
     }
 
     /** Creates settings without access control or TLS. */

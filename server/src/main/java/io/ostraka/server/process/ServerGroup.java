@@ -2,6 +2,7 @@ package io.ostraka.server.process;
 
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.core.time.Timeouts;
+import io.ostraka.node.member.Member;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
 import java.time.Duration;
@@ -12,6 +13,7 @@ import java.util.Map;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.CopyOnWriteArrayList;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.Consumer;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
@@ -41,7 +43,12 @@ public final class ServerGroup implements AutoCloseable {
 
     /** Starts a member, which takes the place of a stopped one with the same directory. */
     public MemberProcess start(ProcessSettings process, MemberProcess.Settings settings) {
-        MemberProcess member = MemberProcess.start(process, settings);
+        return start(process, settings, _ -> {});
+    }
+
+    /** Starts a member, and passes it to {@code prepare} before it accepts or opens a connection. */
+    public MemberProcess start(ProcessSettings process, MemberProcess.Settings settings, Consumer<Member> prepare) {
+        MemberProcess member = MemberProcess.start(process, settings, prepare);
         members.put(settings.folder(), member);
         return member;
     }

@@ -66,7 +66,7 @@ final class UserPublisher {
 
     void start() {
         if (enabled) {
-            member.primaryServices().addWhen(member.set().identity()::isAttached, term -> {
+            member.primaryServices().addWhen(member.set()::mayServeCluster, term -> {
                 // The previous primary may not have sent its last change.
                 noteChange();
                 term.task("user-copies").every(RETRY_INTERVAL, this::publish);
@@ -88,7 +88,7 @@ final class UserPublisher {
     }
 
     private boolean publish(Operation operation) {
-        if (!enabled || !member.set().identity().isAttached() || FormatRaise.pausesUserCopies(member.snapshots())) {
+        if (!enabled || !member.set().mayServeCluster() || FormatRaise.pausesUserCopies(member.snapshots())) {
             return true;
         }
         long time = changedAt.get();

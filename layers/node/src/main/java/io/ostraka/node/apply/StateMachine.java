@@ -41,6 +41,8 @@ import org.slf4j.LoggerFactory;
 public final class StateMachine implements ReplicatedState {
     private static final Logger LOG = LoggerFactory.getLogger(StateMachine.class);
 
+    private static final int MAX_TERM_ENDS = 8;
+
     /** A state, and the sequence number of the snapshots that are known to see it. */
     private record Published(AppliedState state, long sequence) {}
 
@@ -60,6 +62,7 @@ public final class StateMachine implements ReplicatedState {
     /** Set before a batch is written, for the snapshots that are taken before it is published. */
     private volatile AppliedState next;
 
+    private volatile List<LogPosition> termEnds = List.of();
     private long oplogBytes;
     private boolean stopped;
 
@@ -165,6 +168,11 @@ public final class StateMachine implements ReplicatedState {
             // A message that depends on this batch must carry its time, or a restore could keep an effect without its
             // cause.
             clock.heard(new BsonTimestamp(after.time()), true);
+            LogPosition previous = applied();
+            for (LogEntry entry : entries) {
+                noteTermEnd(previous, entry.position());
+                previous = entry.position();
+            }
             next = after;
             oplogBytes += applier.oplogBytes();
             publish(log.commit(batch));
@@ -183,6 +191,19 @@ public final class StateMachine implements ReplicatedState {
         } finally {
             writing.unlock();
         }
+    }
+
+    private void noteTermEnd(LogPosition last, LogPosition following) {
+        if (last.term() != following.term() || !last.incarnation().equals(following.incarnation())) {
+            termEnds = Stream.concat(Stream.of(last), termEnds.stream())
+                    .limit(MAX_TERM_ENDS)
+                    .toList();
+        }
+    }
+
+    /** Returns the last positions of the latest terms whose end this process has applied, newest first. */
+    public List<LogPosition> termEnds() {
+        return termEnds;
     }
 
     private void publish(long sequence) {
@@ -329,6 +350,7 @@ public final class StateMachine implements ReplicatedState {
     @Override
     public void moveTo(LogPosition position) {
         writeDerived(batch -> {
+            noteTermEnd(applied(), position);
             next = new AppliedState(position, state().time(), state().catalog(), state().prepared());
             MetaRows.putPosition(batch, next);
         });
@@ -380,6 +402,7 @@ public final class StateMachine implements ReplicatedState {
                                                     "The read was interrupted because this member was resynced. Retry the operation.")));
             // The new store has sequence numbers of its own.
             current = new Published(state(), -1);
+            termEnds = List.of();
             engine.replaceBy(folder);
             stored = loadStoreState();
             next = loadState(engine)

@@ -72,7 +72,7 @@ public final class PrimaryServices implements AutoCloseable {
         addWhen(() -> true, service);
     }
 
-    /** Adds a service that starts only once a condition holds. The condition is checked when the group reports a change. */
+    /** Adds a service that runs only while a condition holds. The condition is checked when the group reports a change. */
     public void addWhen(BooleanSupplier allowed, Service service) {
         Slot slot = new Slot(allowed, service);
         lock.lock();
@@ -90,7 +90,8 @@ public final class PrimaryServices implements AutoCloseable {
         try {
             Leadership current = group.leadership().orElse(null);
             for (Slot slot : slots) {
-                if (slot.running != null && !slot.running.leadership().equals(current)) {
+                if (slot.running != null
+                        && !(slot.running.leadership().equals(current) && slot.allowed.getAsBoolean())) {
                     stop(slot);
                 }
                 try {

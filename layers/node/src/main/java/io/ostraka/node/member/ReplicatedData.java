@@ -14,6 +14,7 @@ import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.write.AtomicWrite;
 import io.ostraka.replicaset.MemberData;
+import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.ReplicatedState;
 import java.util.List;
 import java.util.Optional;
@@ -39,6 +40,19 @@ record ReplicatedData(StateMachine state, Snapshots snapshots, Supplier<AtomicWr
             deletedIds.forEach(id -> write.delete(Catalog.SET_CONFIG, id));
             return true;
         });
+    }
+
+    @Override
+    public void update(Supplier<List<BsonDocument>> upserts, Operation operation) {
+        var _ = writer.get().run(List.of(Catalog.SET_CONFIG), List.of(), operation, write -> {
+            upserts.get().forEach(document -> write.put(Catalog.SET_CONFIG, document));
+            return true;
+        });
+    }
+
+    @Override
+    public List<LogPosition> termEnds() {
+        return state.termEnds();
     }
 
     @Override

@@ -44,7 +44,7 @@ public final class LogReplay {
         }
     }
 
-    private static LogEntryProto parse(ByteBuffer bytes) {
+    static LogEntryProto parse(ByteBuffer bytes) {
         try {
             return LogEntryProto.parseFrom(CodedInputStream.newInstance(bytes).readBytes());
         } catch (IOException e) {

@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.raft.patch.ElectionTimer;
 import io.ostraka.replication.raft.patch.JointConfiguration;
 import java.io.IOException;
@@ -84,6 +85,7 @@ final class MemberRpc implements RaftServerRpc {
         if (backoff.mustWait(request) || !context.candidacy().mayRequestVotes(division, request.getPreVote())) {
             throw new IOException("This member does not currently stand for election");
         }
+        checkCandidate(request);
         long extended = backoff.millis(request);
         if (extended > 0) {
             ElectionTimer.extendElection(division, () -> raiseFirstElectionTimeout(extended));
@@ -110,6 +112,18 @@ final class MemberRpc implements RaftServerRpc {
         ByteString reply = RaftMessages.checked(received);
         extendFirstElection(2 * TimeUnit.NANOSECONDS.toMillis(context.clock().nanos() - start));
         return RequestVoteReplyProto.parseFrom(reply);
+    }
+
+    /** Throws if this member must neither send nor grant a request for a vote. */
+    void checkCandidate(RequestVoteRequestProto request) throws IOException {
+        LogPosition logEnd = new LogPosition(
+                RaftGroupId.valueOf(request.getServerRequest().getRaftGroupId().getId())
+                        .getUuid(),
+                request.getCandidateLastEntry().getTerm(),
+                request.getCandidateLastEntry().getIndex());
+        if (!context.transport().allowsCandidate(logEnd)) {
+            throw new IOException("The candidate lacks writes that are known to be committed");
+        }
     }
 
     void recordGranted(RequestVoteRequestProto request) {

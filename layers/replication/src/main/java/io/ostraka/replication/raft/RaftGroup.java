@@ -98,6 +98,7 @@ public final class RaftGroup implements ReplicaGroup {
     private final Fates fates = new Fates();
     private final GroupEvents events;
     private final Thread submitter;
+    private final long origin;
     private final ElectionTimeout election;
     private final LeaderMonitor monitor;
     private final RaftRequestHandler requests;
@@ -194,12 +195,13 @@ public final class RaftGroup implements ReplicaGroup {
         monitor = new LeaderMonitor(
                 settings.name(), server, context, settings.electionTimeoutMillis(), events::notifyWatchers);
         requests = new RaftRequestHandler(server, context, monitor, settings.folder(), this::fail);
+        origin = settings.ids().random();
         BatchSubmitter batches = new BatchSubmitter(
                 client,
                 queue,
                 fates,
                 new SendWindow(IN_FLIGHT, election::roundTripNanos, settings.clock()),
-                settings.ids().random(),
+                origin,
                 this::refusal);
         primary = new PrimaryRole(settings, context, batches, events);
         membership = new Membership(this::division, client, election, requests);
@@ -293,6 +295,11 @@ public final class RaftGroup implements ReplicaGroup {
      */
     public static LogPosition firstPosition(UUID incarnation) {
         return new LogPosition(incarnation, 0, FIRST_INDEX);
+    }
+
+    /** Returns the random number that marks the entries that this opening of the group proposes. */
+    public long origin() {
+        return origin;
     }
 
     public UUID incarnation() {

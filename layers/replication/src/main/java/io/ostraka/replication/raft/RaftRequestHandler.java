@@ -105,6 +105,7 @@ final class RaftRequestHandler {
     private RequestVoteReplyProto vote(RequestVoteRequestProto request) throws IOException {
         checkRecipient(request.getServerRequest());
         var division = division(request.getServerRequest());
+        rpc.checkCandidate(request);
         RequestVoteReplyProto reply = request.getPreVote()
                 ? context.gate().withSyncedTerm(() -> decideVote(request))
                 : context.gate().withSyncedLog(division.getRaftLog(), () -> decideVote(request));

@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.LogPosition;
 import java.io.IOException;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
@@ -17,6 +18,11 @@ public interface RaftTransport {
     byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException;
 
     Channel open(UUID member, String address) throws IOException;
+
+    /** Whether this member may request or grant votes for a candidate whose log ends at a position. */
+    default boolean allowsCandidate(LogPosition logEnd) {
+        return true;
+    }
 
     /** The member's host reports that no process listens at its address. */
     final class RefusedException extends IOException {

@@ -18,7 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param removed whether {@code removeHost} has completed for this host
  * @param sets the replica sets of which the host has data or must run a member
  * @param changing whether one of those is taking a step, so that the host should report more often
- * @param profile the host's options as the cluster has stored them; null from config servers of 0.8.0
+ * @param details null from config servers of 0.8.0
  */
 @NullMarked
 public record HostOrders(
@@ -29,7 +29,20 @@ public record HostOrders(
         boolean removed,
         List<Order> sets,
         boolean changing,
-        @Nullable HostProfile profile) {
+        @Nullable Details details) {
+    /**
+     * The part of the orders that only hosts of this release use.
+     *
+     * @param profile the host's options as the cluster has stored them
+     * @param format the data format of the config servers
+     * @param removed the hosts whose histories do not count
+     * @param retired the replica sets whose histories need not be remembered
+     */
+    public record Details(HostProfile profile, int format, List<Removed> removed, List<String> retired) {}
+
+    /** A host for which {@code removeHost} has completed. */
+    public record Removed(String address, String hostId) {}
+
     /**
      * The orders for one replica set.
      *
@@ -52,7 +65,8 @@ public record HostOrders(
     }
 
     /** Returns the orders for the sender of a report. It gets at most one new member at a time, the most urgent first. */
-    public static HostOrders to(HostReport report, HostsState state, ObjectId catalogId, String configServers) {
+    public static HostOrders to(
+            HostReport report, HostsState state, ObjectId catalogId, String configServers, int format) {
         HostRow host = state.host(report.address()).row();
         boolean receiving = report.members().stream().anyMatch(state::isReceiving);
         List<Order> orders = new ArrayList<>();
@@ -99,6 +113,17 @@ public record HostOrders(
                         .filter(state::isProgressing)
                         .anyMatch(set ->
                                 orders.stream().anyMatch(order -> order.set().equals(set.name()))),
-                HostProfile.of(host));
+                new Details(
+                        HostProfile.of(host),
+                        format,
+                        state.hosts().stream()
+                                .filter(HostsState.Host::isRemoved)
+                                .map(other ->
+                                        new Removed(other.address(), other.row().hostId()))
+                                .toList(),
+                        state.sets().stream()
+                                .filter(set -> !set.isLive())
+                                .map(ManagedSet::name)
+                                .toList()));
     }
 }

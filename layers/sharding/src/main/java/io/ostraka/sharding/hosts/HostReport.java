@@ -40,7 +40,10 @@ public record HostReport(
      *
      * @param requested the options that an operator has given, and that the cluster has not stored yet
      */
-    public record Details(HostProfile requested) {}
+    public record Details(HostProfile requested, List<Problem> problems) {}
+
+    /** A problem that a host has found by itself, as {@code listHosts} shows it. */
+    public record Problem(String code, String title, String detail) {}
 
     /**
      * Who a host is.

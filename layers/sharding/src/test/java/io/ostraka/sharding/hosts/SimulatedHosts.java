@@ -210,7 +210,7 @@ final class SimulatedHosts {
                 machine.row = machine.row.with(HostRow.State.REMOVED);
             }
         }
-        reporting.forEach(machine -> HostOrders.to(machine.report, state, new ObjectId(), "")
+        reporting.forEach(machine -> HostOrders.to(machine.report, state, new ObjectId(), "", 0)
                 .sets()
                 .forEach(order -> obey(machine, order, state)));
     }

@@ -6,7 +6,9 @@ import io.ostraka.wire.tls.Tls;
 import io.ostraka.wire.tls.TlsMode;
 import java.nio.charset.StandardCharsets;
 import java.util.List;
+import java.util.Objects;
 import java.util.Optional;
+import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,7 +25,8 @@ public final class ClusterKey {
     private final SaltedKeys keys;
     private final Optional<BsonBinary> salt;
     private final Optional<Tls> tls;
-    private volatile Optional<ClusterAuthMode> mode;
+    private final AtomicReference<Optional<ClusterAuthMode>> mode;
+    private final Introduction introduction;
 
     private ClusterKey(
             Optional<SharedSecret> unsecured, SaltedKeys keys, Optional<ClusterAuthMode> mode, Optional<Tls> tls) {
@@ -31,8 +34,27 @@ public final class ClusterKey {
         this.keys = keys;
         salt = keys.isEmpty() ? Optional.empty() : Optional.of(new BsonBinary(SharedSecret.randomBytes()));
         var _ = keys.derive(salt); // Keeps the cost out of the first handshake.
-        this.mode = mode;
+        this.mode = new AtomicReference<>(mode);
         this.tls = tls;
+        introduction = Introduction.NONE;
+    }
+
+    private ClusterKey(ClusterKey shared, Introduction introduction) {
+        unsecured = shared.unsecured;
+        keys = shared.keys;
+        salt = shared.salt;
+        mode = shared.mode;
+        tls = shared.tls;
+        this.introduction = introduction;
+    }
+
+    /** Returns these credentials for one server, which adds its introduction to each handshake. */
+    public ClusterKey introducedBy(Introduction server) {
+        return new ClusterKey(this, server);
+    }
+
+    public Introduction introduction() {
+        return introduction;
     }
 
     /** Creates the key of a cluster without access control. It only keeps separate clusters apart. */
@@ -69,7 +91,7 @@ public final class ClusterKey {
 
     /** Returns credentials that also work with peers that have none, for {@code --transitionToAuth}. */
     public ClusterKey inTransition() {
-        return new ClusterKey(OPEN.unsecured, keys, mode, tls);
+        return new ClusterKey(OPEN.unsecured, keys, mode(), tls);
     }
 
     /** Whether peers without credentials are rejected. */
@@ -84,20 +106,20 @@ public final class ClusterKey {
 
     /** Returns the mode, or empty if this process has no credentials. */
     public Optional<ClusterAuthMode> mode() {
-        return mode;
+        return Objects.requireNonNull(mode.get());
     }
 
     /** Moves from sendKeyFile to sendX509, or from there to x509. Throws BadValue for any other change. */
     public synchronized void advanceTo(ClusterAuthMode next) {
         ClusterAuthMode previous =
                 next == ClusterAuthMode.X509 ? ClusterAuthMode.SEND_X509 : ClusterAuthMode.SEND_KEY_FILE;
-        if (!next.sendsCertificate() || !mode.equals(Optional.of(previous))) {
+        if (!next.sendsCertificate() || !mode().equals(Optional.of(previous))) {
             throw BAD_VALUE.because(
                     "Illegal state transition for clusterAuthMode from '%s' to '%s'",
-                    mode.map(ClusterAuthMode::toString).orElse("undefined"), next);
+                    mode().map(ClusterAuthMode::toString).orElse("undefined"), next);
         }
         checkCertificates(next, tls);
-        mode = Optional.of(next);
+        mode.set(Optional.of(next));
     }
 
     /** The random salt with which peers derive their proofs for this process; empty without a key file. */
@@ -112,12 +134,12 @@ public final class ClusterKey {
 
     /** Returns the keys that authenticate a member in the current mode, for the salt of a handshake. */
     public List<SharedSecret> keys(Optional<BsonBinary> agreedSalt) {
-        return mode.equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys.derive(agreedSalt);
+        return mode().equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys.derive(agreedSalt);
     }
 
     /** Whether a verified certificate with this subject authenticates a member in the current mode. */
     public boolean acceptsCertificate(String subject) {
-        return mode.orElse(ClusterAuthMode.KEY_FILE) != ClusterAuthMode.KEY_FILE
+        return mode().orElse(ClusterAuthMode.KEY_FILE) != ClusterAuthMode.KEY_FILE
                 && tls.orElseThrow().isMember(subject);
     }
 

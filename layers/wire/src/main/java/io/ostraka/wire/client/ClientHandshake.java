@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.AUTHENTICATION_FAILED;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.auth.SharedSecret;
@@ -14,6 +15,9 @@ import java.util.function.UnaryOperator;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 
 /** The connecting end of the handshake between processes of one cluster; see {@link ClusterProtocol}. */
@@ -26,7 +30,7 @@ final class ClientHandshake {
      * @param exclusive whether the connection is to carry one request at a time
      * @param ask sends a request and answers the reply, an error as an exception
      * @return the nonce by which the other end knows this connection
-     * @throws io.ostraka.core.error.CommandException 18 where one of them does not have it
+     * @throws io.ostraka.core.error.CommandException 18 where one of them does not have it; 6 if the other is treated as absent
      */
     static byte[] shakeHands(
             String address, ClusterClient.Parts parts, boolean exclusive, UnaryOperator<RawDocument> ask) {
@@ -47,17 +51,24 @@ final class ClientHandshake {
                 .put(ClusterProtocol.EXCLUSIVE, exclusive)
                 .put("$db", "admin");
         ClusterKey key = parts.key();
+        BsonDocument greeting = key.introduction()
+                .greet(answer.get(ClusterProtocol.REPLICA_SET) instanceof BsonString set ? set.getValue() : "");
+        if (!greeting.isEmpty()) {
+            prove.put(ClusterProtocol.GREETING, greeting);
+        }
+        RawDocument proven;
         boolean authenticated;
         if (key.mode().isEmpty() || !BsonBoolean.TRUE.equals(answer.get(ClusterProtocol.SECURED))) {
             SharedSecret secret = key.unsecured()
                     .orElseThrow(() -> AUTHENTICATION_FAILED.because(
                             "the process at %s was started without --keyFile or --clusterAuthMode", address));
             prove.put("proof", new BsonBinary(secret.clientProof(mine, theirs)));
-            authenticated = SharedSecret.matches(secret.serverProof(mine, theirs), answer.get("proof"))
-                    && ask.apply(prove.build()).find("ok") != null;
+            authenticated = SharedSecret.matches(secret.serverProof(mine, theirs), answer.get("proof"));
+            proven = authenticated ? ask.apply(prove.build()) : RawDocument.EMPTY;
         } else if (key.mode().get().sendsCertificate()) {
             // The TLS handshake has already authenticated the server.
-            authenticated = ask.apply(prove.put("x509", true).build()).find("ok") != null;
+            proven = ask.apply(prove.put("x509", true).build());
+            authenticated = proven.find("ok") != null;
         } else {
             List<SharedSecret> keys = key.keys(
                     answer.get(ClusterProtocol.SALT) instanceof BsonBinary salt
@@ -66,12 +77,24 @@ final class ClientHandshake {
                             : Optional.empty());
             BsonArray proofs = new BsonArray();
             keys.forEach(secret -> proofs.add(new BsonBinary(secret.clientProof(mine, theirs))));
-            BsonValue proof = ask.apply(prove.put("proofs", proofs).build()).get("proof");
+            proven = ask.apply(prove.put("proofs", proofs).build());
+            BsonValue proof = proven.get("proof");
             authenticated =
                     keys.stream().anyMatch(secret -> SharedSecret.matches(secret.serverProof(mine, theirs), proof));
         }
         if (!authenticated) {
             throw AUTHENTICATION_FAILED.because("the process at %s does not have this cluster's key", address);
+        }
+        // A server from before HOST_HISTORIES does not state its format in a reply.
+        int maxFormat = answer.get(ClusterProtocol.MAX_FORMAT) instanceof BsonInt32 stated
+                ? stated.getValue()
+                : DataFormat.HOST_HISTORIES.since() - 1;
+        Optional<String> absent =
+                proven.get(ClusterProtocol.GREETING) instanceof BsonDocument theirGreeting && !theirGreeting.isEmpty()
+                        ? key.introduction().whyAbsent(theirGreeting)
+                        : key.introduction().whyTooOld(maxFormat);
+        if (absent.isPresent()) {
+            throw ErrorCode.HOST_UNREACHABLE.because("%s %s: %s", PeerConnection.NOT_CONNECTED, address, absent.get());
         }
         return mine;
     }

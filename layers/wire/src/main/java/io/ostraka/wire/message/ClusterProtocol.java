@@ -86,6 +86,9 @@ public final class ClusterProtocol {
     /** Requests a salt for the key in the first message, and carries it in the reply. */
     public static final String SALT = "salt";
 
+    /** The field of the second message, and of its reply, with the sender's {@code Introduction}. */
+    public static final String GREETING = "greeting";
+
     /** The version of what our own processes say to each other; one byte. */
     public static final int VERSION = 1;
     /** Bytes of a nonce, and of a proof. */

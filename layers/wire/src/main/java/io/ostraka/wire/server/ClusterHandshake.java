@@ -18,6 +18,7 @@ import java.util.function.BooleanSupplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonType;
 
@@ -77,13 +78,18 @@ final class ClusterHandshake {
             clientNonce = bytes(body, "nonce");
             serverNonce = ClusterProtocol.nonce(ids);
             secured = key.mode().isPresent() && BsonBoolean.TRUE.equals(body.get(ClusterProtocol.SECURED));
-            RawBuilder challenge = new RawBuilder().put("nonce", new BsonBinary(serverNonce));
+            RawBuilder challenge = new RawBuilder()
+                    .put("nonce", new BsonBinary(serverNonce))
+                    .put(ClusterProtocol.MAX_FORMAT, DataFormat.LATEST);
             if (secured) {
                 challenge.put(ClusterProtocol.SECURED, true);
                 salt = key.salt();
                 salt.ifPresent(own -> challenge.put(ClusterProtocol.SALT, own));
             } else {
                 challenge.put("proof", new BsonBinary(unsecuredKey().serverProof(clientNonce, serverNonce)));
+            }
+            if (!key.introduction().replicaSet().isEmpty()) {
+                challenge.put(ClusterProtocol.REPLICA_SET, key.introduction().replicaSet());
             }
             return challenge.put("ok", 1.0).build();
         }
@@ -108,6 +114,9 @@ final class ClusterHandshake {
             reply.put("proof", new BsonBinary(provenKey(body).serverProof(clientNonce, serverNonce)));
         }
         proven = true;
+        if (body.get(ClusterProtocol.GREETING) instanceof BsonDocument greeting) {
+            reply.put(ClusterProtocol.GREETING, key.introduction().answer(greeting));
+        }
         exclusive = body.get(ClusterProtocol.EXCLUSIVE) instanceof BsonBoolean said && said.getValue();
         return reply.put("ok", 1.0).build();
     }

@@ -161,7 +161,8 @@ public final class ReplicaSetCommands {
                                 MemberStatusRequest.NAME, CommandRequirements.Kind.CONTROL, MemberStatusRequest::parse)
                         .handle((request, _) -> set.about(request.expected())),
                 CommandSpec.internal(PrimaryView.COMMAND, CommandRequirements.Kind.CONTROL, Fields::own)
-                        .handle((_, operation) -> Records.encode(PrimaryView.read(set, operation))));
+                        .handle((_, operation) -> Records.encode(PrimaryView.read(set, operation))
+                                .append(PrimaryView.LINEAGE, Records.encode(PrimaryView.Lineage.read(set)))));
     }
 
     private Optional<ConfigValidator> initiate(Fields fields) {

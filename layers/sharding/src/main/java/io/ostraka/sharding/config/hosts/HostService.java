@@ -27,6 +27,7 @@ import io.ostraka.sharding.hosts.ManagedSet;
 import io.ostraka.wire.transport.HostAddresses;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
@@ -165,9 +166,7 @@ public final class HostService {
                 ShardingSpecs.LIST_HOSTS
                         .forwarded()
                         .withParser(Fields::own)
-                        .handle((_, operation) -> new HostListing(settledState(operation), rejections)
-                                .list()
-                                .toBsonDocument()),
+                        .handle((_, operation) -> list(settledState(operation))),
                 ShardingSpecs.REMOVE_HOST
                         .forwarded()
                         .withParser(fields -> new Removal(
@@ -176,6 +175,26 @@ public final class HostService {
                                 fields.bool("cancel", false)))
                         .handle(this::remove),
                 new UnbindZoneCommand(services, registry).command());
+    }
+
+    private BsonDocument list(HostsState state) {
+        Document reply = new HostListing(state, rejections).list();
+        Set<Document> problems = new LinkedHashSet<>();
+        for (HostsState.Host host : state.hosts()) {
+            HostReport report = host.report();
+            HostReport.Details details = report != null && host.isUp() ? report.details() : null;
+            for (HostReport.Problem problem : details == null ? List.<HostReport.Problem>of() : details.problems()) {
+                problems.add(new Document("code", problem.code())
+                        .append("title", problem.title())
+                        .append("detail", problem.detail())
+                        .append("command", "db.adminCommand({listHosts: 1})"));
+            }
+        }
+        if (!problems.isEmpty()) {
+            problems.addAll(reply.getList("problems", Document.class));
+            reply.put("problems", List.copyOf(problems));
+        }
+        return reply.toBsonDocument();
     }
 
     /** Returns the state once the hosts have had time to report to this primary. */
@@ -195,7 +214,7 @@ public final class HostService {
         }
         if (report.cluster() != null && !report.cluster().equals(registry.cluster())) {
             throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
-                    "Host %s belongs to another cluster than these config servers. To join them, it must start with an empty directory.",
+                    "Host %s belongs to another cluster than these config servers. Either cluster may hold the only copy of some data. See docs/runbooks/outdated-host.md.",
                     report.address());
         }
         Optional<HostRow> known = registry.host(report.address());
@@ -208,7 +227,12 @@ public final class HostService {
             registry.change(operation, _ -> admit(report, joins));
         }
         registry.record(report);
-        return Records.encode(HostOrders.to(report, registry.recentState(), catalogId.get(), connectionString.get()));
+        return Records.encode(HostOrders.to(
+                report,
+                registry.recentState(),
+                catalogId.get(),
+                connectionString.get(),
+                services.store().formatVersion()));
     }
 
     /** An emptied host takes the place and the options of its former self, also in a removal that has not completed. */
@@ -274,7 +298,7 @@ public final class HostService {
         State before = known(removal.host()).state();
         if (removal.cancel() && before == State.REMOVED) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "The removal of %s has completed. To use that host again, start it with an empty directory.",
+                    "The removal of %s has completed. To use that machine again, start a host with a new directory.",
                     removal.host());
         }
         State from = removal.cancel() ? State.DRAINING : State.ACTIVE;
