@@ -126,12 +126,9 @@ class HostClusterTest {
                 assertThatThrownBy(() -> things(client).insertOne(new Document()))
                         .isInstanceOf(MongoException.class);
             }
-            Awaiting.await(() -> stranger.monitored()
-                    .getFirst()
-                    .health()
-                    .whyNotReady()
-                    .orElse("")
-                    .contains("another cluster"));
+            Awaiting.await(() -> stranger.monitored().getFirst().health().problems().stream()
+                    .anyMatch(problem ->
+                            problem.blocksReadiness() && problem.code().equals("otherCluster")));
         }
     }
 
