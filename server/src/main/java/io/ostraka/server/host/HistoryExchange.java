@@ -14,9 +14,11 @@ import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
@@ -74,10 +76,9 @@ final class HistoryExchange implements Task.Step {
     /** The replica sets of which a running member was found to hold a beaten history. */
     private final Set<String> contested = ConcurrentHashMap.newKeySet();
 
+    private final SequencedSet<String> unasked = new LinkedHashSet<>();
     private volatile boolean compared;
     private volatile boolean displaced;
-    private boolean metAll;
-    private int turn;
 
     HistoryExchange(Host host) {
         this.host = host;
@@ -207,17 +208,16 @@ final class HistoryExchange implements Task.Step {
     }
 
     private Set<String> targets(HostFile file) {
-        Set<String> known = new TreeSet<>(file.hosts());
-        known.addAll(host.hints());
-        known.add(address);
         Set<String> targets = new TreeSet<>(strangers);
         strangers.removeAll(targets);
-        if (!metAll) {
-            metAll = true;
-            targets.addAll(known);
-        } else {
-            targets.add(List.copyOf(known).get(Math.floorMod(turn++, known.size())));
+        if (unasked.isEmpty()) {
+            unasked.addAll(file.hosts());
+            unasked.addAll(host.hints());
+            unasked.add(address);
         }
+        do {
+            targets.add(unasked.removeFirst());
+        } while (!compared && !unasked.isEmpty());
         if (displaced) {
             targets.add(address);
         }

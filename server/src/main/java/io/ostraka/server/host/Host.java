@@ -303,7 +303,7 @@ public final class Host implements AutoCloseable {
                 kept.list(),
                 room.spareBytes(),
                 room.takenAddresses(),
-                new HostReport.Details(HostProfile.OMITTED.over(file.requested()), problems.list()));
+                new HostReport.Details(settings.profile().over(file.requested()), problems.list()));
     }
 
     /** Stores the cluster and the new members before any of them starts. */

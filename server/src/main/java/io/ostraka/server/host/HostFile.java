@@ -66,6 +66,9 @@ public record HostFile(
 
     /** Returns this file after a start with some options. */
     HostFile given(HostProfile options) {
+        if (options.over(profile).equals(HostProfile.OMITTED.over(profile))) {
+            return this; // A host must be able to restart on a full disk.
+        }
         return new HostFile(
                 address,
                 cluster,

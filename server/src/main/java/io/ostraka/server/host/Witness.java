@@ -11,7 +11,6 @@ import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
-import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -169,13 +168,11 @@ final class Witness {
 
     /** Stores what was seen, with the latest writes of the members, when the host stops. */
     void saveLast() {
-        try {
-            members.keySet().forEach(this::held);
-            savedOutline = "";
-            save();
-        } catch (UncheckedIOException e) {
-            LOG.debug("The earlier state of {} stays", file, e);
+        for (String set : members.keySet()) {
+            var _ = held(set);
         }
+        savedOutline = "";
+        save();
     }
 
     /** Stores what was seen if more than an index has changed. Only one thread may call it at a time. */
@@ -192,10 +189,11 @@ final class Witness {
         if (cluster != null && !outline.equals(savedOutline)) {
             try {
                 CheckedFile.replace(file, Records.encode(stored).toJson());
+                savedOutline = outline;
             } catch (IOException e) {
-                throw new UncheckedIOException(e);
+                // A full disk must not stop the comparisons. The next call tries again.
+                LOG.debug("Cannot write {} yet", file, e);
             }
-            savedOutline = outline;
         }
     }
 }
