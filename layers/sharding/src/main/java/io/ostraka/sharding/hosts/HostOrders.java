@@ -81,7 +81,9 @@ public record HostOrders(
             boolean initiate =
                     set.state() == ManagedSet.State.NEW && host.hostId().equals(set.founder());
             if (address.isPresent() && !present && !initiate) {
-                address = receiving || view.isEmpty() ? Optional.empty() : address;
+                // An emptied host that has left a zone must not get that zone's data again.
+                boolean allowed = view.isPresent() && state.isInZone(set, state.host(report.address()));
+                address = receiving || !allowed ? Optional.empty() : address;
                 receiving |= address.isPresent();
             }
             if (address.isPresent()
