@@ -138,7 +138,9 @@ class HostUpgradeTest {
         start(host, release);
         System.out.println("Started host " + host + " with " + release + " after " + history.position() + " writes");
         for (String member : placement) {
-            awaitReadable(member);
+            if (hosts.holds(host, member)) {
+                awaitReadable(member);
+            }
         }
         awaitProgress();
     }

@@ -49,6 +49,12 @@ final class MixedHosts implements AutoCloseable {
         return "127.0.0.1:" + port(host);
     }
 
+    /** Whether a member's address is on a host. */
+    boolean holds(int host, String member) {
+        int offset = Integer.parseInt(member.substring(member.lastIndexOf(':') + 1)) - port(host);
+        return offset > 0 && offset < PORTS_PER_HOST;
+    }
+
     private String joined() {
         List<String> addresses = new ArrayList<>();
         for (int host = 0; host < JOINED; host++) {
