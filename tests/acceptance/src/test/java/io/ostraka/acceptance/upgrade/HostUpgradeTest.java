@@ -2,7 +2,6 @@ package io.ostraka.acceptance.upgrade;
 
 import static io.ostraka.acceptance.upgrade.Release.CURRENT;
 import static org.assertj.core.api.Assertions.assertThat;
-import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoException;
 import com.mongodb.client.MongoClient;
@@ -102,20 +101,23 @@ class HostUpgradeTest {
         restart(1, CURRENT);
         upgrade(2);
         upgrade(0);
-        enableFormatBesideAHostWithoutMembers();
-        awaitDataFormat(CURRENT.format());
-        awaitProgress();
+        enableFormatBesideANewHost();
         hosts.kill(0);
-        restart(0, CURRENT);
+        start(0, CURRENT);
+        awaitWrites();
+        awaitDataFormat(CURRENT.format());
         Awaiting.await(Duration.ofMinutes(3), bank::isEnough);
     }
 
-    private void enableFormatBesideAHostWithoutMembers() {
+    /** The new host has no members at first. It can get some at any time, so the placement is no longer checked. */
+    private void enableFormatBesideANewHost() {
         start(HOSTS, PREVIOUS);
         awaitVersion(HOSTS, DataFormat.FLOOR_RELEASE);
-        assertThatThrownBy(() -> admin.run(ENABLE_FORMAT)).hasMessageContaining("host " + hosts.address(HOSTS));
-        upgrade(HOSTS);
+        assertThat(admin.refusal(ENABLE_FORMAT)).isEqualTo(ErrorCode.INCOMPATIBLE_SERVER_VERSION.number());
+        hosts.stop(HOSTS);
+        start(HOSTS, CURRENT);
         awaitVersion(HOSTS, Version.PROGRAM);
+        var _ = hosts.awaitSettled(admin);
         admin.run(ENABLE_FORMAT);
     }
 
@@ -160,12 +162,16 @@ class HostUpgradeTest {
 
     /** Waits for some writes, and checks that no member has been rebuilt or set aside. */
     private void awaitProgress() {
-        int writes = history.position() + WRITES_PER_STEP;
-        Awaiting.await(Duration.ofMinutes(3), () -> history.position() >= writes);
+        awaitWrites();
         assertThat(MixedHosts.members(hosts.awaitSettled(admin))).isEqualTo(placement);
         for (int host = 0; host < HOSTS; host++) {
             assertThat(hosts.directory(host).resolve("kept")).doesNotExist();
         }
+    }
+
+    private void awaitWrites() {
+        int writes = history.position() + WRITES_PER_STEP;
+        Awaiting.await(Duration.ofMinutes(3), () -> history.position() >= writes);
     }
 
     private void moveConfigPrimary(int host) {
@@ -199,7 +205,7 @@ class HostUpgradeTest {
     }
 
     private void awaitDataFormat(int format) {
-        for (String address : placement) {
+        for (String address : MixedHosts.members(hosts.awaitSettled(admin))) {
             try (MongoClient member = MixedHosts.connectTo(address)) {
                 Awaiting.await(
                         () -> new Admin(member).run("{serverStatus: 1}").getInteger("dataFormatVersion") == format);
