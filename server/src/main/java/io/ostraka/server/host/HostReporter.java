@@ -14,10 +14,12 @@ import io.ostraka.sharding.hosts.HostsState;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Collections;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
@@ -154,23 +156,40 @@ final class HostReporter implements Task.Step {
 
     /** The config servers may have moved while this host was away. Only hosts of its own cluster are believed. */
     private void askForConfigServers(Operation operation) {
+        if (configServers != null) {
+            configServers = null; // The stored addresses get every other attempt.
+            return;
+        }
         HostFile file = directory.file();
+        Set<String> known = new LinkedHashSet<>(file.hosts());
+        known.addAll(host.hints());
         // An older copy of a host may know none of the current ones, except as the voters of what it has seen.
-        Stream<String> voters = host.witness().all().stream().flatMap(seen -> seen.voters().stream());
-        List<String> others = Stream.of(file.hosts().stream(), host.hints().stream(), voters)
-                .flatMap(addresses -> addresses)
-                .filter(other -> !other.equals(file.address()))
-                .distinct()
-                .collect(Collectors.toCollection(ArrayList::new));
+        host.witness().all().forEach(seen -> known.addAll(seen.voters()));
+        known.remove(file.address());
+        List<String> others = new ArrayList<>(known);
         Collections.rotate(others, asked++);
-        configServers = configServers != null
-                ? null // The stored addresses get every other attempt.
-                : host.peers().identify(others.stream().limit(MAX_ASKED).toList(), operation).stream()
-                        .map(Peers.Answer::identity)
-                        .filter(identity -> identity != null && Objects.equals(identity.cluster(), file.cluster()))
-                        .map(HostReport.Identity::configServers)
-                        .filter(found -> found != null && !found.equals(file.configServers()))
-                        .findFirst()
-                        .orElse(null);
+        List<String> candidates = new ArrayList<>();
+        for (Peers.Answer answer :
+                host.peers().identify(others.stream().limit(MAX_ASKED).toList(), operation)) {
+            HostReport.Identity identity = answer.identity();
+            if (identity != null
+                    && Objects.equals(identity.cluster(), file.cluster())
+                    && identity.configServers() != null) {
+                candidates.add(identity.configServers());
+            }
+        }
+        // A single voter can move between two reports, so that no host has stored its new address.
+        for (HostFile.Member member : file.members()) {
+            if (member.config()) {
+                host.member(member.set())
+                        .flatMap(HostedMember::connectionString)
+                        .ifPresent(candidates::add);
+            }
+        }
+        candidates.removeIf(candidate -> candidate.equals(file.configServers()));
+        if (!candidates.isEmpty()) {
+            configServers =
+                    candidates.get(Math.floorMod(host.settings().process().ids().random(), candidates.size()));
+        }
     }
 }

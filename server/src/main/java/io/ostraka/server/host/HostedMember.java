@@ -378,6 +378,15 @@ final class HostedMember {
                                 blocked == null ? 0 : millisSince(blocked.nanos())));
     }
 
+    /** Returns the members in this member's own configuration. */
+    Optional<String> connectionString() {
+        try {
+            return running().map(MemberProcess::connectionString);
+        } catch (CommandException | StorageFailure closingOrFailing) {
+            return Optional.empty();
+        }
+    }
+
     private MemberState currentState() {
         try {
             return running().map(found -> found.member().set().state()).orElse(MemberState.DOWN);

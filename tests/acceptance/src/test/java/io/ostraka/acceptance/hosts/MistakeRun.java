@@ -182,6 +182,10 @@ final class MistakeRun {
 
     private void make(Mistake mistake) {
         List<Integer> chosen = shuffled(operator.running());
+        // Only the first host has copies from the time of one voter, which are the most dangerous.
+        if (random.nextBoolean()) {
+            Collections.swap(chosen, 0, chosen.indexOf(Collections.min(chosen)));
+        }
         int host = chosen.getFirst();
         steps.add(mistake + " with hosts " + chosen);
         switch (mistake) {
@@ -231,7 +235,7 @@ final class MistakeRun {
     private void putBack(int host) {
         List<Copies> own =
                 copies.stream().filter(taken -> taken.hosts().containsKey(host)).toList();
-        Copies taken = own.get(random.nextInt(own.size()));
+        Copies taken = random.nextInt(3) == 0 ? own.getFirst() : own.get(random.nextInt(own.size()));
         steps.add("host " + host + " from '" + taken.phase() + "'");
         Snapshots.putBack(taken.hosts().get(host), operator.directory(host));
     }
@@ -329,14 +333,15 @@ final class MistakeRun {
         });
     }
 
-    private void startInAnyOrder(Collection<Integer> hosts) {
-        boolean waits = random.nextBoolean();
-        List<Integer> order = shuffled(hosts);
+    /** The hosts that were put back come first in the list, and often start first, because they then know no better. */
+    private void startInAnyOrder(List<Integer> hosts) {
+        boolean waits = random.nextInt(3) > 0;
+        List<Integer> order = random.nextBoolean() ? hosts : shuffled(hosts);
         steps.add("start " + order + (waits ? " one by one" : " at once"));
         for (int host : order) {
             operator.start(host);
             if (waits) {
-                writers.awaitAttempts(host, 2);
+                writers.awaitAttempts(host, 3);
             }
         }
     }

@@ -8,6 +8,7 @@ import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -216,6 +217,12 @@ public final class HostService {
             throw ErrorCode.SHARDING_STATE_NOT_INITIALIZED.because(
                     "Host %s belongs to another cluster than these config servers. Either cluster may hold the only copy of some data. See docs/runbooks/outdated-host.md.",
                     report.address());
+        }
+        if (report.details() == null
+                && DataFormat.HOST_HISTORIES.isAllowedIn(services.store().formatVersion())) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Host %s runs release %s, which cannot read this cluster's data format. Upgrade it, and keep its directory.",
+                    report.address(), report.version());
         }
         Optional<HostRow> known = registry.host(report.address());
         if (!known.equals(Optional.of(rowOf(report)))) {
