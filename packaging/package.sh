@@ -54,9 +54,9 @@ write_sbom() {
 add_runtime() {
   local modules java_version
   modules=$("$jdk/jdeps" --ignore-missing-deps --multi-release 25 --print-module-deps "$target"/dependency/ostraka-*.jar)
-  # The added modules serve the libraries, reflective calls and diagnostics.
+  # The added modules serve the libraries, reflective calls, diagnostics and Java agents.
   "$jdk/jlink" --output "$stage/runtime" --no-header-files --no-man-pages --strip-java-debug-attributes \
-    --add-modules "$modules,java.logging,java.naming,java.sql,java.security.sasl,jdk.management,jdk.unsupported,jdk.net,jdk.naming.dns,jdk.jcmd,jdk.jfr,jdk.incubator.vector"
+    --add-modules "$modules,java.instrument,java.logging,java.naming,java.sql,java.security.sasl,jdk.management,jdk.unsupported,jdk.net,jdk.naming.dns,jdk.jcmd,jdk.jfr,jdk.incubator.vector"
   java_version=$(sed -n 's/^JAVA_VERSION=//p' "$stage/runtime/release")
   sed -i '/^  "components" *: \[/a\    {"type": "platform", "name": "OpenJDK", "version": '"$java_version"', "licenses": [{"expression": "GPL-2.0-only WITH Classpath-exception-2.0"}]},' \
     "$stage/sbom.cdx.json"

@@ -14,6 +14,7 @@ import io.ostraka.storage.directory.FolderRefused;
 import java.io.UncheckedIOException;
 import java.util.Arrays;
 import java.util.List;
+import java.util.Optional;
 import java.util.stream.Stream;
 
 /** The program {@code ostraka}. */
@@ -47,6 +48,11 @@ public final class Main {
     public static void main(String[] arguments) {
         Carriers.raise();
         Console console = new Console();
+        Optional<String> unsafe = JavaRelease.whyUnsafe(Runtime.version());
+        if (unsafe.isPresent()) {
+            console.err().println("ostraka: " + unsafe.get());
+            console.exit(ExitCode.FAILED);
+        }
         String command = arguments.length == 0 ? "help" : arguments[0];
         List<String> rest = Arrays.asList(arguments).subList(Math.min(1, arguments.length), arguments.length);
         try {

@@ -19,9 +19,17 @@ import org.jspecify.annotations.NullMarked;
 final class Training {
     private static final Duration DURATION = Duration.ofSeconds(25);
 
+    /** The build waits for the training, and can continue without its cache. */
+    private static final Duration LIMIT = Duration.ofMinutes(10);
+
     private Training() {}
 
     static ExitCode run(Console console) {
+        var _ = Thread.ofPlatform().daemon().name("training-limit").start(() -> {
+            Clock.SYSTEM.pause(LIMIT.toNanos());
+            console.abort(
+                    new IllegalStateException("The training run did not end within " + LIMIT.toMinutes() + " minutes"));
+        });
         train(console, () -> {
                     long end = Clock.SYSTEM.nanos() + DURATION.toNanos();
                     return _ -> Clock.SYSTEM.nanos() < end;
