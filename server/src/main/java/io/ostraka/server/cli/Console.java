@@ -6,6 +6,7 @@ import io.ostraka.server.process.SpareCarriers;
 import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
+import java.nio.charset.StandardCharsets;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -17,17 +18,21 @@ import org.slf4j.LoggerFactory;
 final class Console {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
 
+    // Settings files are UTF-8 in every locale, and --outputConfig prints one.
+    private final PrintStream out = new PrintStream(System.out, true, StandardCharsets.UTF_8);
+    private final PrintStream err = new PrintStream(System.err, true, StandardCharsets.UTF_8);
+
     private final CountDownLatch asked = new CountDownLatch(1);
     private final CountDownLatch ended = new CountDownLatch(1);
     private final FatalExit fatal = new FatalExit();
     private final AtomicInteger code = new AtomicInteger();
 
     PrintStream out() {
-        return System.out;
+        return out;
     }
 
     PrintStream err() {
-        return System.err;
+        return err;
     }
 
     /** Lets Ctrl-C and SIGTERM ask for the end and wait for it, at most so long. */
