@@ -16,6 +16,7 @@ import io.ostraka.command.request.read.CountRequest;
 import io.ostraka.command.request.read.DistinctRequest;
 import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.command.request.write.DeleteRequest;
+import io.ostraka.command.request.write.FenceRequests;
 import io.ostraka.command.request.write.FenceRequests.Acquire;
 import io.ostraka.command.request.write.FenceRequests.Renew;
 import io.ostraka.command.request.write.InsertRequest;
@@ -46,6 +47,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.BiFunction;
 import java.util.function.Function;
 import org.bson.BsonArray;
@@ -81,6 +83,7 @@ final class FakeShard {
     private final CursorRegistry cursors = FakeCluster.registry();
     private final List<RawDocument> documents = new ArrayList<>();
     final AtomicInteger requests = new AtomicInteger();
+    final AtomicLong term = new AtomicLong();
     /** What happens, once, before the next update is looked at. */
     final java.util.concurrent.atomic.AtomicReference<Runnable> beforeUpdate =
             new java.util.concurrent.atomic.AtomicReference<>(() -> {});
@@ -136,7 +139,10 @@ final class FakeShard {
                 new Of<>(
                         Renew.NAME,
                         Renew::parse,
-                        (_, _) -> new RawBuilder().put(Renew.INTACT, true).build()),
+                        (_, _) -> new RawBuilder()
+                                .put(Renew.INTACT, true)
+                                .put(FenceRequests.TERM, term.get())
+                                .build()),
                 new GetMoreCommand(cursors),
                 new KillCursorsCommand(cursors));
     }
@@ -144,7 +150,10 @@ final class FakeShard {
     /** The fence stops no migration, like one that has expired. */
     private RawDocument acquireFence(Acquire request, Operation operation) {
         check(request.namespace().collection(), operation);
-        return new RawBuilder().put(Acquire.HELD, true).build();
+        return new RawBuilder()
+                .put(Acquire.HELD, true)
+                .put(FenceRequests.TERM, term.get())
+                .build();
     }
 
     private void check(String collection, Operation operation) {

@@ -245,6 +245,16 @@ class RouterTest {
     }
 
     @Test
+    void anUpdateOfManyFailsIfAPrimaryInBetweenMayHaveChangedAShardKey() {
+        fill(1, 101, 201);
+        String update = "{update: 'things', updates: [{q: {}, u: {$inc: {z: 1}}, multi: true}]}";
+        shard("b").beforeUpdate.set(() -> shard("a").term.addAndGet(1));
+        assertThat(run(update)).doesNotContainKey("writeErrors");
+        shard("b").beforeUpdate.set(() -> shard("a").term.addAndGet(2));
+        assertThat(run(update).toJson()).contains("may have skipped or repeated a document");
+    }
+
+    @Test
     void anUpdateOfManyReachesEachDocumentOnceWhileRangesMove() {
         fill(IntStream.range(0, 300).toArray());
         // When shard b looks at its part, shard a has done its own, and half of that moves to b.

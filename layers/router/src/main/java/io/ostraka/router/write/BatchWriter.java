@@ -448,7 +448,7 @@ public final class BatchWriter {
                 case Route.Many many -> sendToMany(index, many, fence);
                 case Route.Indexed indexed -> sendIndexed(index, indexed, fence);
             }
-            if (!fence.release() && !pending.contains(index) && !result.hasError(index)) {
+            if (!pending.contains(index) && !result.hasError(index) && !fence.releaseIntact()) {
                 fail(
                         index,
                         ErrorCode.QUERY_PLAN_KILLED.because(

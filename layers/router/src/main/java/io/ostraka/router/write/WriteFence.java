@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -18,15 +19,17 @@ import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
 import java.time.Duration;
-import java.util.ArrayList;
 import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonBoolean;
+import org.bson.BsonInt64;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -39,9 +42,17 @@ final class WriteFence implements AutoCloseable {
     private static final long MESSAGE_TIMEOUT_MILLIS = 3_000;
     private static final int MAX_PAUSE_MILLIS = 20;
 
-    /** The shards that may hold the fence of one attempt. */
-    private record Held(long id, List<ShardId> shards) {
-        static final Held NONE = new Held(0, List.of());
+    /** Stands for the term of a shard that runs {@link DataFormat#FLOOR_RELEASE}, which states none. */
+    private static final long NO_TERM = -1;
+
+    /**
+     * The shards that may hold the fence of one attempt.
+     *
+     * @param terms the terms in which they have set it
+     * @param broken whether any reply has shown that a shard key may have changed
+     */
+    private record Held(long id, List<ShardId> shards, Map<ShardId, Long> terms, AtomicBoolean broken) {
+        static final Held NONE = new Held(0, List.of(), Map.of(), new AtomicBoolean());
     }
 
     private final ClusterServices services;
@@ -69,7 +80,7 @@ final class WriteFence implements AutoCloseable {
         Deadline deadline = Deadline.in(services.clock(), Timeouts.PLACEMENT.millis());
         long start = services.clock().nanos();
         for (int attempt = 1; !tryAcquire(shards, statement, services.clock().nanos() - start); attempt++) {
-            var _ = release();
+            release();
             if (deadline.hasPassed()) {
                 throw ErrorCode.EXCEEDED_TIME_LIMIT.because(
                         "The write to %s timed out after %d seconds waiting for the critical section of a migration or resharding. Retry the operation.",
@@ -89,7 +100,9 @@ final class WriteFence implements AutoCloseable {
                 waitedNanos);
         held = new Held(
                 request.id(),
-                shards.stream().filter(shard -> !failures.containsKey(shard)).toList());
+                shards.stream().filter(shard -> !failures.containsKey(shard)).toList(),
+                Map.of(),
+                new AtomicBoolean());
         List<ShardAnswer> answers = services.gather()
                 .ask(
                         routing.namespace().database(),
@@ -102,18 +115,19 @@ final class WriteFence implements AutoCloseable {
                                         true))
                                 .toList(),
                         operation);
-        List<ShardId> holding = new ArrayList<>();
+        Map<ShardId, Long> holding = new LinkedHashMap<>();
         boolean complete = true;
         for (ShardAnswer answer : answers) {
             switch (answer) {
                 case ShardAnswer.Done done
-                when BsonBoolean.TRUE.equals(done.reply().get(Acquire.HELD)) -> holding.add(done.shard());
+                when BsonBoolean.TRUE.equals(done.reply().get(Acquire.HELD)) ->
+                    holding.put(done.shard(), term(done.reply()));
                 case ShardAnswer.Done _ -> complete = false;
                 case ShardAnswer.Failed failed -> failures.put(failed.shard(), failed.error());
             }
         }
         operation.checkAlive(); // A request that was cancelled may have set its fence.
-        held = new Held(request.id(), holding);
+        held = new Held(request.id(), List.copyOf(holding.keySet()), holding, new AtomicBoolean());
         ScatterGather.throwStale(answers);
         return complete;
     }
@@ -136,42 +150,67 @@ final class WriteFence implements AutoCloseable {
                 : write;
     }
 
-    /** Ends the fence. Returns false if a shard has lost it, and may then have changed a shard key. */
-    boolean release() {
+    /** Ends the fence. Returns false unless every shard confirms that no shard key has changed on it, and waits out an election for that. */
+    boolean releaseIntact() {
         Held ending = held;
         held = Held.NONE;
-        return renew(ending, true);
+        return renew(ending, true, Timeouts.PRIMARY.millis())
+                && !ending.broken().get();
+    }
+
+    /** A shard that does not reply keeps the fence until it expires. */
+    private void release() {
+        Held ending = held;
+        held = Held.NONE;
+        var _ = renew(ending, true, MESSAGE_TIMEOUT_MILLIS);
     }
 
     private void renewUntilClosed() {
         Operation waiting = Operation.ofProcess(Renew.NAME, "admin", Deadline.never(services.clock()));
         while (!waiting.waitFor(closed, RENEWAL_NANOS)) {
-            var _ = renew(held, false);
+            var _ = renew(held, false, MESSAGE_TIMEOUT_MILLIS);
         }
     }
 
-    /** Has its own deadline, because the client's may have passed. A shard that does not reply keeps the fence until it expires. */
-    private boolean renew(Held fence, boolean releases) {
+    /** Returns whether all shards have replied. It has its own deadline, because the client's may have passed. */
+    private boolean renew(Held fence, boolean releases, long timeoutMillis) {
         if (fence.shards().isEmpty()) {
             return true;
         }
         RawDocument command = new Renew(routing.namespace(), fence.id(), releases).toRaw();
-        return services
-                .gather()
+        List<ShardAnswer> answers = services.gather()
                 .ask(
                         "admin",
                         fence.shards().stream()
                                 .map(shard -> new ShardRequest(shard, command, Map.of(), true))
                                 .toList(),
-                        Operation.ofProcess(Renew.NAME, "admin", Deadline.in(services.clock(), MESSAGE_TIMEOUT_MILLIS)))
-                .stream()
-                .noneMatch(answer -> answer instanceof ShardAnswer.Done done
-                        && BsonBoolean.FALSE.equals(done.reply().get(Renew.INTACT)));
+                        Operation.ofProcess(Renew.NAME, "admin", Deadline.in(services.clock(), timeoutMillis)));
+        boolean replied = true;
+        for (ShardAnswer answer : answers) {
+            if (!(answer instanceof ShardAnswer.Done done)) {
+                replied = false;
+            } else if (!isIntact(done.reply(), fence.terms().getOrDefault(done.shard(), NO_TERM))
+                    // A renewal that the release has overtaken finds no fence, although the write is over.
+                    && (releases || held.id() == fence.id())) {
+                fence.broken().set(true);
+            }
+        }
+        return replied;
+    }
+
+    /** A primary knows only the key changes of its own term, so no term may lie between the fence's and the reply's. */
+    private static boolean isIntact(RawDocument reply, long fencedTerm) {
+        return BsonBoolean.TRUE.equals(reply.get(Renew.INTACT))
+                && (fencedTerm == NO_TERM || term(reply) <= fencedTerm + 1);
+    }
+
+    private static long term(RawDocument reply) {
+        return reply.get(FenceRequests.TERM) instanceof BsonInt64 term ? term.getValue() : NO_TERM;
     }
 
     @Override
     public void close() {
         closed.complete(null);
-        var _ = release();
+        release();
     }
 }

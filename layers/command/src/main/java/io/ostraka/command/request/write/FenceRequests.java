@@ -16,6 +16,9 @@ public final class FenceRequests {
     /** How long a fence lasts after its router's last message. */
     public static final long LEASE_MILLIS = 15_000;
 
+    /** The field of both replies with the term of the shard's primary. */
+    public static final String TERM = "term";
+
     private static final String FIELD = "$fence";
 
     private FenceRequests() {}

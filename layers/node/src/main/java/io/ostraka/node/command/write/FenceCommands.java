@@ -3,6 +3,7 @@ package io.ostraka.node.command.write;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
+import io.ostraka.command.request.write.FenceRequests;
 import io.ostraka.command.request.write.FenceRequests.Acquire;
 import io.ostraka.command.request.write.FenceRequests.Renew;
 import io.ostraka.core.bson.RawBuilder;
@@ -51,18 +52,26 @@ public final class FenceCommands {
     public List<Command<?>> all() {
         return List.of(
                 CommandSpec.internal(Acquire.NAME, CommandRequirements.Kind.READ, Acquire::parse)
-                        .handleRaw((request, operation) -> new RawBuilder()
-                                .put(Acquire.HELD, acquire(request, operation))
-                                .build()),
+                        .handleRaw((request, operation) -> {
+                            PrimaryState primary = units.primary();
+                            return reply(Acquire.HELD, acquire(primary, request, operation), primary);
+                        }),
                 CommandSpec.internal(Renew.NAME, CommandRequirements.Kind.CONTROL, Renew::parse)
-                        .handleRaw((request, operation) -> new RawBuilder()
-                                .put(Renew.INTACT, renew(request, operation))
-                                .build()));
+                        .handleRaw((request, operation) -> {
+                            PrimaryState primary = units.primary();
+                            return reply(Renew.INTACT, renew(primary.fences(), request, operation), primary);
+                        }));
+    }
+
+    private static RawDocument reply(String field, boolean value, PrimaryState primary) {
+        return new RawBuilder()
+                .put(field, value)
+                .put(FenceRequests.TERM, primary.leadership().term())
+                .build();
     }
 
     /** Returns false rather than wait for a critical section, which may be waiting for the same write's fence on another shard. */
-    private boolean acquire(Acquire request, Operation operation) {
-        PrimaryState primary = units.primary();
+    private boolean acquire(PrimaryState primary, Acquire request, Operation operation) {
         Namespace namespace = request.namespace();
         if (snapshots
                 .catalog()
@@ -151,8 +160,7 @@ public final class FenceCommands {
                 () -> context);
     }
 
-    private boolean renew(Renew request, Operation operation) {
-        WriteFences fences = units.primary().fences();
+    private boolean renew(WriteFences fences, Renew request, Operation operation) {
         boolean held = request.releases()
                 ? fences.release(request.id())
                 : fences.renew(request.id(), operation.deadline().clock());
