@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorLabels.REPEATABLE;
 import static io.ostraka.core.error.ErrorLabels.RESUMABLE;
 import static io.ostraka.core.error.ErrorLabels.RETRYABLE;
 import static io.ostraka.core.error.ErrorLabels.TRANSIENT;
+import static io.ostraka.core.error.ErrorLabels.UNKNOWN_COMMIT;
 
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -116,6 +117,10 @@ public final class RetryLabels {
         boolean partialBatch = !transaction && request.find("txnNumber") != null && !writes.isRepeatable(true);
         Optional<String> retry = retryLabel(failed.code(), failed.isOverload() && !partialBatch, request, changeStream);
         labelled = retry.map(labelled::labelled).orElse(labelled);
+        // Some drivers derive this label only from a list of codes, and without it do not repeat the commit.
+        if (failed.isOverload() && transaction && "commitTransaction".equals(request.firstName())) {
+            labelled = labelled.labelled(UNKNOWN_COMMIT);
+        }
         if (noEffect && failed.isOverload()) {
             return labelled.labelled(REPEATABLE).labelled(NOTHING_WRITTEN);
         }

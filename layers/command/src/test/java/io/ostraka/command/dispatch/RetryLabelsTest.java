@@ -30,8 +30,8 @@ class RetryLabelsTest {
             {update: 1, txnNumber: 1, autocommit: false}           | none     | false | RetryableError NoWritesPerformed TransientTransactionError
             {update: 1, txnNumber: 1, autocommit: false}           | advanced | false | TransientTransactionError
             {update: 1, txnNumber: 1, autocommit: false}           | batch    | false | TransientTransactionError
-            {commitTransaction: 1, txnNumber: 1, autocommit: false}| none     | false | RetryableError NoWritesPerformed RetryableWriteError
-            {commitTransaction: 1, txnNumber: 1, autocommit: false}| advanced | false | RetryableWriteError
+            {commitTransaction: 1, txnNumber: 1, autocommit: false}| none     | false | RetryableError NoWritesPerformed RetryableWriteError UnknownTransactionCommitResult
+            {commitTransaction: 1, txnNumber: 1, autocommit: false}| advanced | false | RetryableWriteError UnknownTransactionCommitResult
             """)
     void theEffectDecidesTheLabelsOfAnOverload(String request, String effect, boolean changeStream, String labels) {
         Operation operation = Operation.ofProcess("test", "d", Deadline.never(Clock.SYSTEM));

@@ -18,5 +18,8 @@ public final class ErrorLabels {
     /** The change stream can be resumed. */
     public static final String RESUMABLE = "ResumableChangeStreamError";
 
+    /** A commit may have succeeded, and can be repeated to find out. */
+    public static final String UNKNOWN_COMMIT = "UnknownTransactionCommitResult";
+
     private ErrorLabels() {}
 }
