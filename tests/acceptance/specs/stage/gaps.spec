@@ -55,3 +55,10 @@ when { aggregate: "things", pipeline: [{ $densify: { field: "x", range: { step: 
 fails Location5733401
 when { aggregate: "things", pipeline: [{ $densify: { field: "x" } }], cursor: {} }
 fails IDLFailedToParse
+differs Months in $densify
+when { aggregate: "things", pipeline: [{ $limit: 1 }, { $replaceWith: { t: [{ $date: "2023-01-31T00:00:00Z" }, { $date: "2023-02-28T00:00:00Z" }, { $date: "2023-04-30T00:00:00Z" }] } }, { $unwind: "$t" }, { $densify: { field: "t", range: { step: 1, unit: "month", bounds: "full" } } }, { $project: { day: { $dateToString: { date: "$t", format: "%m-%d" } } } }], cursor: {} }
+docs
+  { day: "01-31" }
+  { day: "02-28" }
+  { day: "03-31" }
+  { day: "04-30" }

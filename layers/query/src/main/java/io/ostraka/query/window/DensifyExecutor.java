@@ -164,11 +164,14 @@ public final class DensifyExecutor implements BlockingStage {
         private final boolean inclusive;
         private final RawDocument like;
 
+        private final BsonValue from;
         private BsonValue next;
+        private long steps;
 
         /** Takes the partition fields from the document {@code like}. */
         Grid(BsonValue from, BsonValue to, boolean inclusive, RawDocument like) {
 
+            this.from = from;
             this.to = to;
             this.inclusive = inclusive;
             this.like = like;
@@ -210,12 +213,14 @@ public final class DensifyExecutor implements BlockingStage {
             return document;
         }
 
+        /** A date counts from the start, because a short month would otherwise move all later steps. */
         private void advance() {
+            steps++;
             next = stage.unit().isEmpty()
                     ? Arithmetic.add(next, stage.step())
                     : new BsonDateTime(stage.unit()
                             .get()
-                            .add(next.asDateTime().getValue(), Values.toLong(stage.step()), DateZone.UTC));
+                            .add(from.asDateTime().getValue(), steps * Values.toLong(stage.step()), DateZone.UTC));
         }
     }
 }
