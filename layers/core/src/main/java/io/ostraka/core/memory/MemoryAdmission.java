@@ -70,6 +70,9 @@ public final class MemoryAdmission {
                     "Parsing the request needs about %d bytes, but the limit is %d. Split the request, or give the server a larger heap.",
                     parsedBytes, limit);
         }
+        if (!account.isCharged()) {
+            return; // Nothing would release the reservation of a request that has come through no connection.
+        }
         var _ = account.enter(ceiling, messageUse, MemoryAccount.COPIES * messageBytes);
         long size = account.enter(ceiling, parsedUse, account.held(parsedUse) + parsedBytes);
         await(messageBytes > 0 ? messageUse : parsedUse, size, clock, waiter);

@@ -44,6 +44,14 @@ class MemoryAdmissionTest {
     }
 
     @Test
+    void aRequestWithoutAnAccountReservesNothing() {
+        MemoryAccount uncharged = MemoryAccount.current();
+        uncharged.admission().start(Ceiling.CLIENT, PARSED, MB, clock, NEVER);
+        assertThat(uncharged.held(PARSED)).isZero();
+        assertThat(uncharged.grantedBytes()).isZero();
+    }
+
+    @Test
     void aRefusedAttemptReleasesItsMemoryAndRunsAgain() {
         MemoryAccount blocker = fill();
         MemoryAccount request = started(Ceiling.CLIENT, 0);

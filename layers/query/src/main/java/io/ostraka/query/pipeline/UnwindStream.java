@@ -78,7 +78,7 @@ final class UnwindStream extends RowStream {
             } else if (!found.isArray()) {
                 return numbered(row, NO_POSITION);
             } else if (!found.document().isEmpty()) {
-                memory.hold(row.size());
+                memory.hold(row.size() + row.slotArrayBytes());
                 parent = row;
                 elements = found.document().cursor();
                 position = continues.getAsBoolean() ? position : 0;

@@ -106,6 +106,11 @@ public final class PipelineRow {
         return stored.size() + addedBytes;
     }
 
+    /** Estimates the arrays that this row and one copy of it have for all slots of the pipeline, used or not. */
+    public long slotArrayBytes() {
+        return 4L * Integer.BYTES * found.length;
+    }
+
     /** Estimates the heap that the row occupies, which includes its slots and its computed values. */
     public long heapBytes() {
         long bytes = size() + metadata().size() + (long) SLOT_HEAP_BYTES * found.length;

@@ -4,6 +4,8 @@ import static io.ostraka.query.TestRun.doc;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.memory.MemoryPool;
@@ -12,9 +14,12 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.TestRun;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.index.IndexDefinition;
+import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.Planner;
+import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
+import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
@@ -47,6 +52,25 @@ class ExecutionMemoryTest {
                         .longs(30_000, 1, 600_000)
                         .forEach(number ->
                                 assertThat(seen.add(RecordId.of(number))).isEqualTo(expected.add(number)));
+            }
+        });
+    }
+
+    @Test
+    void theSlotsOfRowsThatUnwindHoldsAreCharged() {
+        List<RawDocument> stages = new ArrayList<>();
+        for (int i = 0; i < 40; i++) {
+            stages.add(doc("{$set: {u: ['$z', '$z']}}"));
+            stages.add(doc("{$unwind: '$u'}"));
+        }
+        RawBuilder projection = new RawBuilder().openDocument("$project");
+        IntStream.range(0, 20_000).forEach(i -> projection.put("f" + i, 1));
+        stages.add(doc("{$limit: 1}"));
+        stages.add(projection.close().build());
+        Pipeline pipeline = Pipeline.parse(stages);
+        assertCharged(context -> {
+            try (DocumentStream result = pipeline.open(DocumentStream.of(List.of(doc("{z: 0}"))), context)) {
+                assertThat(result.next()).isNotNull();
             }
         });
     }
