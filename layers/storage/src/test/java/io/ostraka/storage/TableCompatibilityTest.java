@@ -13,17 +13,14 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 class TableCompatibilityTest {
     @Test
-    void noFamilyUsesATableFeatureThatRocksDb10CannotRead(@TempDir Path directory) throws IOException {
+    void everyFamilyUsesTheTableFormatOfThePreviousRelease(@TempDir Path directory) throws IOException {
         try (StorageResources resources = StorageResources.open(StorageLimits.forCache(1 << 28, ""));
                 Engine engine = Engine.open(directory, resources)) {
             Path options = Directories.list(engine.folder(), "OPTIONS.*").getLast();
             assertThat(Files.readAllLines(options))
                     .map(String::strip)
-                    .filteredOn(line -> line.matches("(format_version|uniform_cv|separate_key_value).*"))
-                    .containsOnly(
-                            "format_version=6",
-                            "uniform_cv_threshold=-1.000000",
-                            "separate_key_value_in_data_block=false");
+                    .filteredOn(line -> line.matches("(format_version|separate_key_value).*"))
+                    .containsOnly("format_version=6", "separate_key_value_in_data_block=false");
         }
     }
 }

@@ -12,6 +12,7 @@ import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.Collection;
 import java.util.Collections;
+import java.util.EnumSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
@@ -47,6 +48,9 @@ final class MistakeRun {
         START_REMOVED
     }
 
+    private static final List<Mistake> OLDER_COPIES =
+            List.copyOf(EnumSet.range(Mistake.PUT_BACK_ONE, Mistake.PUT_BACK_ALL));
+
     /** Snapshots of all running hosts, taken one after the other. {@code earlier} are the writes from before the first. */
     private record Copies(String phase, boolean growing, Map<Integer, Path> hosts, Set<String> earlier) {}
 
@@ -81,7 +85,8 @@ final class MistakeRun {
                 int mistakes = random.nextBoolean() ? 1 : 2;
                 for (int i = 0; i < mistakes; i++) {
                     // Older copies are the mistakes with the most variants.
-                    make(Mistake.values()[random.nextInt(i == 0 ? Mistake.CLONE.ordinal() : Mistake.values().length)]);
+                    List<Mistake> kinds = i == 0 ? OLDER_COPIES : List.of(Mistake.values());
+                    make(kinds.get(random.nextInt(kinds.size())));
                     check();
                 }
             }
