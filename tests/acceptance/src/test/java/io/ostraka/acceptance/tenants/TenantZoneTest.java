@@ -205,4 +205,19 @@ class TenantZoneTest {
         assertThat(shardOf("users", "{region: 'west', tenant: 't1'}")).isEqualTo("shard1");
         insert("users", "{region: 'west', tenant: 't1'}");
     }
+
+    @Test
+    void aReshardingRemovesTheRangeOfASkippedCollectionOnlyOnRequest() {
+        run("{shardCollection: 'DB.users', key: {tenant: 1}}");
+        insert("users", "{tenant: 't1'}");
+        run(MOVE);
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'US', skip: ['users']}");
+
+        assertThatThrownBy(() -> run("{reshardCollection: 'DB.users', key: {_id: 'hashed'}}"))
+                .hasMessageContaining("has zones");
+        assertThat(zones("users")).containsExactly("EU");
+
+        run("{reshardCollection: 'DB.users', key: {_id: 'hashed'}, zones: []}");
+        assertThat(zones("users")).isEmpty();
+    }
 }

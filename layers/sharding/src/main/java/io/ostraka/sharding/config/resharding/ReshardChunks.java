@@ -13,7 +13,6 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.sharding.catalog.CollectionRow;
-import io.ostraka.sharding.catalog.MovedTenant;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.catalog.ZoneGuard;
@@ -124,9 +123,8 @@ public final class ReshardChunks {
                 .toList();
         List<BsonDocument> present = new Zones(services.store(), services.splits()).rows(row.namespace());
         boolean sameKey = row.key().pattern().equals(wanted.key.pattern());
-        boolean onlyTenants = present.stream()
-                .allMatch(zone -> zone.containsKey(MovedTenant.TENANT) && !zone.containsKey(ZoneGuard.FORMER_ZONE));
-        if (wanted.zones.isEmpty() && !onlyTenants && !sameKey) {
+        TenantCoverage tenants = new TenantCoverage(services, row.namespace(), wanted.key, operation);
+        if (wanted.zones.isEmpty() && !sameKey && !present.stream().allMatch(tenants::replaces)) {
             throw BAD_VALUE.because(
                     "'%s' has zones. Specify their ranges for the new key in 'zones', or pass [] to remove them.",
                     row.namespace());
@@ -135,7 +133,7 @@ public final class ReshardChunks {
                 .map(given -> given.stream().map(this::zoneRow).toList())
                 .orElse(sameKey ? present : List.of());
         checkOverlap(requested);
-        zones = new TenantCoverage(services, row.namespace(), wanted.key, operation).addTo(requested);
+        zones = tenants.addTo(requested);
         if (wanted.zones.filter(given -> !given.isEmpty()).isPresent()) {
             ZoneGuard.checkIndexesAreZoned(services.catalog(), row.namespace());
         }

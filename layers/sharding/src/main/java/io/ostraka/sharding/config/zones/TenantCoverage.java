@@ -74,6 +74,14 @@ public final class TenantCoverage {
         editStored(_ -> {});
     }
 
+    /** Whether {@link #addTo} takes care of a present zone range under the new key, so that the client need not. */
+    public boolean replaces(BsonDocument row) {
+        return !row.containsKey(ZoneGuard.FORMER_ZONE)
+                && tenants.stream()
+                        .anyMatch(moved -> !moved.skips(namespace)
+                                && TenantZones.isOf(row, moved.tenant().value()));
+    }
+
     /** Returns the zone ranges of a resharding with those of the tenants. Throws IllegalOperation if a tenant would lose its zone. */
     public List<BsonDocument> addTo(List<BsonDocument> rows) {
         TenantZones edit = new TenantZones(namespace, key, rows, services.ids()::objectId);
