@@ -1,6 +1,7 @@
 package io.ostraka.router.cluster;
 
 import static io.ostraka.core.error.ErrorCode.COMMAND_NOT_SUPPORTED_ON_VIEW;
+import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_FOUND;
 import static io.ostraka.core.error.ErrorCode.NAMESPACE_NOT_SHARDED;
 
@@ -12,6 +13,7 @@ import io.ostraka.command.admin.ProcessInfo;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.IgnoredOptions;
+import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.spec.AdminSpecs;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.bson.RawBuilder;
@@ -34,6 +36,7 @@ import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicLong;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -43,6 +46,7 @@ import org.bson.BsonInt32;
 import org.bson.BsonObjectId;
 import org.bson.BsonString;
 import org.bson.BsonValue;
+import org.bson.Document;
 
 /**
  * What only this router can say.
@@ -146,9 +150,32 @@ final class RouterCommands {
     }
 
     private BsonDocument configureTenants(Fields fields, Operation operation) {
+        TenantFields.Change wanted = TenantFields.Change.parse(fields);
+        String present = settings.read(operation).tenants().byDatabase().get(wanted.database());
+        if (present != null
+                && !wanted.field().equals(Optional.of(present))
+                && hasMovedTenants(wanted.database(), operation)) {
+            throw ILLEGAL_OPERATION.because(
+                    "Cannot change or remove the tenant field of '%s', because it keeps moved tenants in their zones. Run releaseTenant first for those in config.tenantZones and config.tags.",
+                    wanted.database());
+        }
         BsonDocument reply = changeSettings(fields, operation);
         settings.tellOthers(operation);
         return reply;
+    }
+
+    /** Before data format 12, a moved tenant has only its zone ranges. */
+    private boolean hasMovedTenants(String database, Operation operation) {
+        Document ofDatabase = new Document("$gte", database + ".").append("$lt", database + "/");
+        Document ranges = new Document("ns", ofDatabase).append("tenant", new Document("$exists", true));
+        return configHas("tenantZones", new Document("_id.db", database), operation)
+                || configHas("tags", ranges, operation);
+    }
+
+    private boolean configHas(String collection, Document filter, Operation operation) {
+        Document count = new Document("count", collection).append("query", filter);
+        RawDocument reply = services.config().run("config", RawDocument.of(count.toBsonDocument()), true, operation);
+        return reply.toBson().getNumber("n").longValue() > 0;
     }
 
     private BsonDocument blockWrites(Fields fields, Operation operation) {

@@ -220,4 +220,18 @@ class TenantZoneTest {
         run("{reshardCollection: 'DB.users', key: {_id: 'hashed'}, zones: []}");
         assertThat(zones("users")).isEmpty();
     }
+
+    @Test
+    void theTenantFieldStaysWhileATenantIsMoved() {
+        run(MOVE);
+
+        run("{configureTenants: 'DB', field: 'tenant'}");
+        for (String change : List.of("field: 'org'", "enabled: false")) {
+            assertThatThrownBy(() -> run("{configureTenants: 'DB', " + change + "}"))
+                    .hasMessageContaining("releaseTenant");
+        }
+
+        run("{releaseTenant: 'DB', tenant: 't1'}");
+        run("{configureTenants: 'DB', field: 'org'}");
+    }
 }
