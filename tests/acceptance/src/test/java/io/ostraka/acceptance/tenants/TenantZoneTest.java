@@ -234,4 +234,19 @@ class TenantZoneTest {
         run("{releaseTenant: 'DB', tenant: 't1'}");
         run("{configureTenants: 'DB', field: 'org'}");
     }
+
+    @Test
+    void aSkippedCollectionWithARangeAcceptsANewPrefix() {
+        run("{shardCollection: 'DB.users', key: {region: 1, tenant: 1}}");
+        insert("users", "{region: 'west', tenant: 't1'}");
+        run(MOVE);
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'EU', skip: ['users']}");
+
+        insert("users", "{region: 'east', tenant: 't1'}");
+
+        assertThat(run("{zoneViolations: 1}").getList("violations", Document.class))
+                .anySatisfy(violation -> assertThat(violation)
+                        .containsEntry("kind", "tenant")
+                        .containsEntry("ns", database + ".users"));
+    }
 }

@@ -119,9 +119,12 @@ public final class TenantRulesService {
         ShardRow shard = catalog.shard(id);
         Map<Tenant, String> zones = new HashMap<>();
         for (MovedTenant moved : MovedTenant.of(services.store(), namespace.database())) {
-            moved.zoneIn(namespace, leader)
-                    .filter(zone -> sharded != null || !shard.mayHold(List.of(zone)))
-                    .ifPresent(zone -> zones.put(moved.tenant(), zone));
+            // A skipped collection can keep earlier ranges, but moveTenant gives it no new ones.
+            if (!moved.skips(namespace)) {
+                moved.zoneIn(namespace, leader)
+                        .filter(zone -> sharded != null || !shard.mayHold(List.of(zone)))
+                        .ifPresent(zone -> zones.put(moved.tenant(), zone));
+            }
         }
         if (sharded == null) {
             return new TenantRules(namespace.database(), field, zones, null, Map.of());
