@@ -249,4 +249,20 @@ class TenantZoneTest {
                         .containsEntry("kind", "tenant")
                         .containsEntry("ns", database + ".users"));
     }
+
+    @Test
+    void manyPrefixesOfOtherTenantsDoNotBlockAMovedOne() {
+        run("{shardCollection: 'DB.users', key: {region: 1, tenant: 1}}");
+        insert("users", "{region: 'west', tenant: 't1'}");
+        run(MOVE);
+        for (int region = 0; region < 70; region++) {
+            insert("users", "{region: " + region + ", tenant: 't2'}");
+        }
+
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'EU', prefixes: [{region: 'east'}]}");
+        insert("users", "{region: 'east', tenant: 't1'}");
+        run("{reshardCollection: 'DB.users', key: {region: 1, tenant: 1}, forceRedistribution: true, numInitialChunks: 1}");
+
+        assertThat(zones("users")).containsExactly("EU", "EU");
+    }
 }

@@ -217,14 +217,36 @@ final class TenantRanges {
             ofTenant.add(List.of());
             return true;
         }
+        // Other tenants' documents predict the number of ranges, but must not block a tenant that has its own already.
         if (before.contains("_id")
-                || distinct(namespace, key, before, new Document()).size() > MAX_PREFIXES) {
+                || (assignedBounds(namespace, key).isEmpty()
+                        && distinct(namespace, key, before, new Document()).size() > MAX_PREFIXES)) {
             return false;
         }
-        ofTenant.addAll(
-                distinct(namespace, key, before, new Document(key.fields().get(position), tenant.value())));
+        Set<List<BsonValue>> inUse =
+                distinct(namespace, key, before, new Document(key.fields().get(position), tenant.value()));
+        if (inUse.size() > MAX_PREFIXES) {
+            return false;
+        }
+        ofTenant.addAll(inUse);
         assigned.forEach(row -> assignedPrefix(row, before).ifPresent(ofTenant::add));
         return true;
+    }
+
+    /** Returns the lower bounds of the tenant's present ranges for a collection, or none if it has another shard key. */
+    private List<BsonDocument> assignedBounds(Namespace namespace, ShardKey key) {
+        if (services.catalog()
+                .collection(namespace)
+                .filter(row -> row.key().equals(key))
+                .isEmpty()) {
+            return List.of();
+        }
+        BsonString leader = new BsonString(
+                ColocationGroup.leaderOf(services.catalog(), namespace).toString());
+        return assigned.stream()
+                .filter(row -> leader.equals(row.get("ns")))
+                .map(row -> row.getDocument("min"))
+                .toList();
     }
 
     /** Returns the values of these fields in a range that the tenant has already. A hashed field does not show its value. */
