@@ -265,4 +265,16 @@ class TenantZoneTest {
 
         assertThat(zones("users")).containsExactly("EU", "EU");
     }
+
+    @Test
+    void aHashedPrefixWithoutDocumentsKeepsItsRange() {
+        run("{shardCollection: 'DB.users', key: {region: 'hashed', tenant: 1}}");
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'EU', prefixes: [{region: 'west'}]}");
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'US', prefixes: [{region: 'east'}]}");
+
+        insert("users", "{region: 'west', tenant: 't1'}");
+        run(MOVE);
+
+        assertThat(zones("users")).containsExactly("EU", "EU");
+    }
 }

@@ -15,6 +15,7 @@ import io.ostraka.sharding.catalog.CollectionRow;
 import io.ostraka.sharding.catalog.ColocationGroup;
 import io.ostraka.sharding.config.services.ConfigServices;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -114,6 +115,7 @@ final class TenantRanges {
                     .map(prefix -> bounds(leader.key(), prefix, tenant.value()))
                     .filter(range -> !ranges.contains(range))
                     .forEach(ranges::add);
+            addAssigned(leader, position, ranges);
         });
         if (!unsuitable.isEmpty()) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
@@ -124,6 +126,21 @@ final class TenantRanges {
                     field);
         }
         return List.copyOf(found.values());
+    }
+
+    /** Keeps the ranges whose prefix is hashed and has no document, because their bounds do not show its value. */
+    private void addAssigned(CollectionRow leader, int position, List<Bounds> ranges) {
+        ShardKey key = leader.key();
+        for (BsonDocument min : assignedBounds(leader.namespace(), key)) {
+            Bounds range = bounds(key, Collections.nCopies(position, BsonNull.VALUE), tenant.value());
+            for (String name : key.fields().subList(0, position)) {
+                range.min().put(name, min.get(name));
+                range.max().put(name, min.get(name));
+            }
+            if (ranges.stream().noneMatch(other -> ValueOrder.equal(other.min(), range.min()))) {
+                ranges.add(range);
+            }
+        }
     }
 
     private void addGiven(BsonDocument prefix) {
