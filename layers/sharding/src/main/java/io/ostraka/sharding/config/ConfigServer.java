@@ -69,6 +69,7 @@ import io.ostraka.sharding.config.shards.ShardCommands;
 import io.ostraka.sharding.config.shards.ShardDrainer;
 import io.ostraka.sharding.config.zones.TenantCommands;
 import io.ostraka.sharding.config.zones.TenantRulesService;
+import io.ostraka.sharding.config.zones.TenantSkips;
 import io.ostraka.sharding.config.zones.TenantZoneRecorder;
 import io.ostraka.sharding.config.zones.ZoneCommands;
 import io.ostraka.sharding.config.zones.ZoneViolations;
@@ -200,7 +201,8 @@ public final class ConfigServer implements AutoCloseable {
                 shards,
                 sizes,
                 parts.clock());
-        ClusterRename rename = new ClusterRename(catalog, lookup, tracker, driver, parts.ids(), untilClosed);
+        ClusterRename rename = new ClusterRename(
+                catalog, lookup, tracker, driver, new TenantSkips(services), parts.ids(), untilClosed);
         collectionDdl = new CollectionDdlCommands(catalog, changes, lookup, drops, rename, driver, untilClosed);
         loads = new LoadInputs(services, new LoadCollector(services, parts.client(), this::execute));
 

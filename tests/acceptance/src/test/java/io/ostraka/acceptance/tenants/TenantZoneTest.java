@@ -277,4 +277,20 @@ class TenantZoneTest {
 
         assertThat(zones("users")).containsExactly("EU", "EU");
     }
+
+    @Test
+    void aSkippedCollectionStaysSkippedAfterARename() {
+        insert("plain", "{tenant: 't1'}");
+        run("{shardCollection: 'DB.sessions', key: {_id: 'hashed'}}");
+        run("{moveTenant: 'DB', tenant: 't1', toZone: 'EU', skip: ['plain', 'sessions']}");
+        insert("later", "{tenant: 't2'}");
+
+        for (String name : List.of("plain", "sessions")) {
+            assertThatThrownBy(() -> run("{renameCollection: 'DB." + name + "', to: 'DB.later'}"))
+                    .hasMessageContaining("exists");
+            run("{renameCollection: 'DB." + name + "', to: 'DB." + name + "2'}");
+            insert(name + "2", "{tenant: 't1'}");
+        }
+        assertThatThrownBy(() -> insert("later", "{tenant: 't1'}")).hasMessageContaining("in skip");
+    }
 }

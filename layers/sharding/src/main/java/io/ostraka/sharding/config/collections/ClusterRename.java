@@ -20,6 +20,7 @@ import io.ostraka.sharding.catalog.StoredGlobalIndex;
 import io.ostraka.sharding.config.services.CollectionDrops;
 import io.ostraka.sharding.config.services.CollectionLookup;
 import io.ostraka.sharding.config.services.CollectionTracker;
+import io.ostraka.sharding.config.zones.TenantSkips;
 import io.ostraka.sharding.ddl.Coordinator;
 import io.ostraka.sharding.ddl.CoordinatorDriver;
 import io.ostraka.sharding.ddl.MovePrimary;
@@ -48,6 +49,7 @@ public final class ClusterRename {
     private final CollectionLookup lookup;
     private final CollectionTracker tracker;
     private final CoordinatorDriver driver;
+    private final TenantSkips skips;
     private final Ids ids;
     private final Operation background;
 
@@ -56,6 +58,7 @@ public final class ClusterRename {
             CollectionLookup lookup,
             CollectionTracker tracker,
             CoordinatorDriver driver,
+            TenantSkips skips,
             Ids ids,
             Operation background) {
         this.catalog = catalog;
@@ -63,6 +66,7 @@ public final class ClusterRename {
         this.lookup = lookup;
         this.tracker = tracker;
         this.driver = driver;
+        this.skips = skips;
         this.ids = ids;
         this.background = background;
     }
@@ -79,6 +83,9 @@ public final class ClusterRename {
         }
         boolean tracked = isTracked(request.from());
         if (!tracked && !isTracked(request.to())) {
+            if (skips.isSkipped(request.from()) && canRenameOnPrimary(request, operation)) {
+                skips.followRename(request.from(), request.to(), operation);
+            }
             return new BsonDocument("renamed", BsonBoolean.FALSE);
         }
         check(request, tracked, operation);
@@ -90,6 +97,12 @@ public final class ClusterRename {
         BsonDocument id = Coordinator.id(RenameCollection.TYPE, request.from().toString())
                 .append("request", request.toBson().append("source", new BsonBinary(source)));
         return driver.run(new Procedure(id, () -> trackAndRename(request, source)), operation);
+    }
+
+    private boolean canRenameOnPrimary(ClusterRenameRequest request, Operation operation) {
+        return request.from().database().equals(request.to().database())
+                && lookup.isOnPrimary(request.from(), operation)
+                && (request.dropTarget() || !lookup.isOnPrimary(request.to(), operation));
     }
 
     private void check(ClusterRenameRequest request, boolean tracked, Operation operation) {
@@ -160,6 +173,9 @@ public final class ClusterRename {
                     return coordinator(request, expected);
                 },
                 operation);
+        if (skips.isSkipped(request.from())) {
+            skips.followRename(request.from(), request.to(), operation);
+        }
         return new BsonDocument("renamed", BsonBoolean.TRUE);
     }
 
