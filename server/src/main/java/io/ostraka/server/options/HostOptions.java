@@ -114,7 +114,6 @@ public record HostOptions(String address, List<String> join, HostProfile profile
     private static Optional<String> stored(Path directory, int port) {
         return HostDirectory.read(directory)
                 .filter(file -> file.cluster() != null)
-                .filter(file -> file.cluster() != null)
                 .map(HostFile::address)
                 .filter(address -> HostRow.port(address) == port && !HostAddresses.isRemote(address));
     }
