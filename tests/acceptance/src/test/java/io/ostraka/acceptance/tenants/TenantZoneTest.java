@@ -245,9 +245,8 @@ class TenantZoneTest {
         insert("users", "{region: 'east', tenant: 't1'}");
 
         assertThat(run("{zoneViolations: 1}").getList("violations", Document.class))
-                .anySatisfy(violation -> assertThat(violation)
-                        .containsEntry("kind", "tenant")
-                        .containsEntry("ns", database + ".users"));
+                .anySatisfy(violation ->
+                        assertThat(violation).containsEntry("kind", "tenant").containsEntry("ns", database + ".users"));
     }
 
     @Test
@@ -261,7 +260,8 @@ class TenantZoneTest {
 
         run("{moveTenant: 'DB', tenant: 't1', toZone: 'EU', prefixes: [{region: 'east'}]}");
         insert("users", "{region: 'east', tenant: 't1'}");
-        run("{reshardCollection: 'DB.users', key: {region: 1, tenant: 1}, forceRedistribution: true, numInitialChunks: 1}");
+        run(
+                "{reshardCollection: 'DB.users', key: {region: 1, tenant: 1}, forceRedistribution: true, numInitialChunks: 1}");
 
         assertThat(zones("users")).containsExactly("EU", "EU");
     }
