@@ -22,7 +22,6 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
-import java.util.function.Predicate;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
 import org.bson.BsonBinary;
@@ -46,7 +45,7 @@ final class MemberCalls implements RaftTransport {
     private final Map<UUID, String> moved = new ConcurrentHashMap<>();
     private volatile Supplier<Map<UUID, String>> configuration = Map::of;
     private volatile Consumer<BsonArray> superseded = _ -> {};
-    private volatile Predicate<LogPosition> candidates = _ -> true;
+    private volatile Optional<MemberHistory> history = Optional.empty();
     private volatile Map<UUID, String> configured = Map.of();
 
     MemberCalls(Supplier<ClusterClient> client, Clock clock) {
@@ -139,13 +138,18 @@ final class MemberCalls implements RaftTransport {
                 : new IOException(failed.getMessage(), failed);
     }
 
-    void limitCandidates(Predicate<LogPosition> allowed) {
-        candidates = allowed;
+    void respect(MemberHistory own) {
+        history = Optional.of(own);
     }
 
     @Override
     public boolean allowsCandidate(LogPosition logEnd) {
-        return candidates.test(logEnd);
+        return history.map(own -> own.allowsCandidate(logEnd)).orElse(true);
+    }
+
+    @Override
+    public boolean keepsEntriesOf(long term) {
+        return history.map(own -> own.mayHaveAcknowledged(term)).orElse(false);
     }
 
     void onSuperseded(Consumer<BsonArray> listener) {

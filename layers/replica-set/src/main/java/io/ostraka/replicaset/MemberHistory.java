@@ -32,6 +32,9 @@ public final class MemberHistory {
     private static final BsonString FORCED = new BsonString("forced");
     private static final String FORCED_AT = "at";
 
+    /** The field beside the epochs with the member ID of the last one's primary. */
+    private static final String PRIMARY = "primary";
+
     private record Parsed(RawDocument stored, History history) {}
 
     private record OwnEpoch(Leadership leadership, long id) {}
@@ -46,6 +49,7 @@ public final class MemberHistory {
     /** Whether anything was refused since the services of a primary were last told to check again. */
     private final AtomicBoolean refused = new AtomicBoolean();
 
+    private volatile boolean onHost;
     private volatile @Nullable Parsed parsed;
     private @Nullable OwnEpoch own;
 
@@ -57,6 +61,7 @@ public final class MemberHistory {
     /** Sets the source of the histories that this member must continue. It returns the same list until they change. */
     public void compareWith(Supplier<List<History>> histories) {
         seen = histories;
+        onHost = true;
     }
 
     /** Returns the history of the writes that this member has applied. */
@@ -155,7 +160,7 @@ public final class MemberHistory {
                         leadership.incarnation().toString(),
                         leadership.term(),
                         data.state().applied().index());
-        return List.of(Records.encode(next).append("_id", EPOCHS));
+        return List.of(Records.encode(next).append("_id", EPOCHS).append(PRIMARY, self()));
     }
 
     /** Returns the documents that make this history outrank all others, to be stored with an operator's decision. */
@@ -201,8 +206,12 @@ public final class MemberHistory {
     /** Whether following a primary cannot give this member another history: it leads itself, or has writes that the other lacks. */
     public boolean conflictsWith(History other) {
         // Leadership is read first: a member that is elected meanwhile has applied all committed writes.
-        boolean leads = set.group().leadership().isPresent();
+        boolean leads = leads();
         return !continues(other) && (leads || current().hasDivergedFrom(other));
+    }
+
+    public boolean leads() {
+        return set.group().leadership().isPresent();
     }
 
     /** Whether this member must not serve its cluster, because it conflicts with a seen history. */
@@ -254,6 +263,24 @@ public final class MemberHistory {
         } catch (CommandException closingOrResyncing) {
             return false;
         }
+    }
+
+    /**
+     * Whether another primary may have acknowledged this member's entries of a term without its knowledge. A primary has each
+     * entry on disk before it commits it, so a successor can lack such an entry in two cases, which look the
+     * same: that primary lost power before its sync, or it was put back to an earlier state.
+     */
+    boolean mayHaveAcknowledged(long term) {
+        try {
+            RawDocument stored = data.findRaw(EPOCHS).orElse(null);
+            return onHost && stored != null && stored().term() == term && !self().equals(stored.get(PRIMARY));
+        } catch (CommandException closingOrResyncing) {
+            return false;
+        }
+    }
+
+    private BsonString self() {
+        return new BsonString(set.parts().self().toString());
     }
 
     /** Whether a seen history keeps this member from serving as primary, even if it wins an election. */

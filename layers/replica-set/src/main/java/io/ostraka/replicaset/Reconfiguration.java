@@ -10,6 +10,7 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replication.raft.RaftGroup;
@@ -51,6 +52,11 @@ public final class Reconfiguration {
      * @throws CommandException 23 AlreadyInitialized, 74 NodeNotFound, 93 InvalidReplicaSetConfig, 110
      */
     public void initiate(Optional<ReplicaSetConfig> given, Operation operation) {
+        initiate(given, DataFormat.LATEST, operation);
+    }
+
+    /** Initiates a replica set whose data format is at most {@code maxFormat}, as that of a new shard must be. */
+    public void initiate(Optional<ReplicaSetConfig> given, int maxFormat, Operation operation) {
         change(() -> {
             if (set.isUnconfiguredPrimary()) {
                 initiateWithData(given, operation);
@@ -92,7 +98,7 @@ public final class Reconfiguration {
             }
             awaitLeadership(operation);
             // A crash after the configuration would leave a replica set that nothing gives its format.
-            set.format().enable(format, operation);
+            set.format().enable(Math.min(format, maxFormat), operation);
             ReplicaSetConfig made = config.with(config.version(), set.term()).withSetId(newSetId());
             store(new StoredConfig(made, wanted.ids()), operation);
             membership.follow(operation);

@@ -102,7 +102,7 @@ public final class ReplicaSet {
         changes = new Reconfiguration(this);
         identity = new SetIdentity(this);
         history = new MemberHistory(this);
-        calls.limitCandidates(history::allowsCandidate);
+        calls.respect(history);
         superseded = new SupersededGroups(this);
         calls.onSuperseded(superseded::received);
         damaged = new DamagedMember(parts.folder(), parts.address());

@@ -81,6 +81,20 @@ public record HostFile(
                 options.over(requested));
     }
 
+    /** Returns this file with the cluster's values for the options that it lacks. */
+    HostFile recalling(HostProfile stored) {
+        return new HostFile(
+                address,
+                cluster,
+                catalogId,
+                initializing,
+                configServers,
+                hosts,
+                members,
+                HostProfile.OMITTED.over(profile).over(stored),
+                requested);
+    }
+
     HostFile following(HostOrders orders) {
         HostOrders.Details details = orders.details();
         return new HostFile(

@@ -8,9 +8,15 @@ import io.ostraka.replicaset.MemberHistory;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.wire.auth.Introduction;
+import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
+import java.util.function.Supplier;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -76,9 +82,12 @@ record HostIntroduction(Host host, String replicaSet) implements Introduction {
         MemberHistory own =
                 host.witness().member(replicaSet).map(ReplicaSet::history).orElse(null);
         try {
-            // Raft would make a member of the same replica set give up its writes for those of this one.
+            // Raft would make a member of the same replica set give up its writes for those of this one. Other servers
+            // would obey a primary, whose services stop only after the next comparison.
             boolean conflicts = own != null
-                    && (replicaSet.equals(other.set()) ? own.conflictsWith(other.held()) : own.isDisputed());
+                    && (replicaSet.equals(other.set())
+                            ? own.conflictsWith(other.held())
+                            : own.isDisputed() && own.leads());
             return conflicts
                     ? Optional.of("this member of " + replicaSet + " lacks writes that another host has seen")
                     : Optional.empty();
@@ -88,12 +97,25 @@ record HostIntroduction(Host host, String replicaSet) implements Introduction {
     }
 
     @Override
-    public Optional<String> whyTooOld(int maxFormat) {
+    public Optional<String> whyTooOld(String address, int maxFormat, Supplier<BsonDocument> hello) {
         // A snapshot of a machine can bring back its former release too, and that compares no histories.
-        return DataFormat.HOST_HISTORIES.isAllowedIn(host.witness().format())
-                        && !DataFormat.HOST_HISTORIES.isAllowedIn(maxFormat)
-                ? Optional.of("the server there runs a release that cannot read the cluster's data format")
-                : Optional.empty();
+        if (DataFormat.HOST_HISTORIES.isAllowedIn(maxFormat)) {
+            return Optional.empty();
+        }
+        if (DataFormat.HOST_HISTORIES.isAllowedIn(host.witness().format())) {
+            return Optional.of("the server there runs a release that cannot read the cluster's data format");
+        }
+        // The versions are read before the server is asked, so a current primary has at least these.
+        Map<String, Integer> versions = host.witness().configVersions();
+        BsonDocument reply = versions.isEmpty() ? new BsonDocument() : hello.get();
+        String set = reply.getString("setName", new BsonString("")).getValue();
+        boolean leads = BsonBoolean.TRUE.equals(reply.get("isWritablePrimary"))
+                || ReplicaSetClient.membersIn(reply).equals(List.of(address));
+        if (leads && reply.getNumber("setVersion", new BsonInt32(0)).intValue() < versions.getOrDefault(set, 0)) {
+            host.problems().noteOutdated(set, address);
+            return Optional.of("the member there has an outdated configuration");
+        }
+        return Optional.empty();
     }
 
     private boolean isForeign(Greeting other) {

@@ -51,6 +51,7 @@ final class HostProblems {
     private final Host host;
     private final Clock clock;
     private final Map<String, Deadline> otherClusters = new ConcurrentHashMap<>();
+    private final Map<Problem, Deadline> outdatedElsewhere = new ConcurrentHashMap<>();
     private final Map<String, Gone> gone = new ConcurrentHashMap<>();
     private volatile @Nullable Deadline copyRuns;
     private volatile List<Problem> current = List.of();
@@ -67,6 +68,15 @@ final class HostProblems {
 
     void noteOwnCluster(String otherHost) {
         otherClusters.remove(otherHost);
+    }
+
+    /** Records a member of the previous release, which cannot find out by itself that it is outdated. */
+    void noteOutdated(String set, String member) {
+        Problem problem = new Problem(
+                OUTDATED,
+                "The member of " + set + " at " + member + " is outdated",
+                "It is treated as absent, but its own host still uses it. Upgrade that host." + RUNBOOK);
+        outdatedElsewhere.put(problem, Deadline.in(clock, 5 * GRACE_MILLIS));
     }
 
     void noteCopy() {
@@ -127,6 +137,8 @@ final class HostProblems {
                     "It is treated as absent. Either of the two clusters may hold the only copy of some data, so keep both directories."
                             + RUNBOOK));
         }
+        outdatedElsewhere.values().removeIf(Deadline::hasPassed);
+        problems.addAll(outdatedElsewhere.keySet());
         Deadline copy = copyRuns;
         if (host.isDisplaced() || (copy != null && !copy.hasPassed())) {
             problems.add(new Problem(

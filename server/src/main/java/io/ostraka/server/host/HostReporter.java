@@ -2,6 +2,7 @@ package io.ostraka.server.host;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -9,7 +10,9 @@ import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostsState;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -53,6 +56,7 @@ final class HostReporter implements Task.Step {
     private String obstacle = "";
     private @Nullable String configServers;
     private int asked;
+    private boolean recalled;
 
     HostReporter(Host host) {
         this.host = host;
@@ -87,6 +91,7 @@ final class HostReporter implements Task.Step {
             String servers = Optional.ofNullable(configServers)
                     .or(() -> Optional.ofNullable(directory.file().configServers()))
                     .orElseGet(() -> findCluster(operation));
+            recallOptions(servers, operation);
             Deadline valid = Deadline.in(clock, HostsState.AWAY_MILLIS);
             HostOrders orders = host.peers().report(host.report(), servers, operation);
             host.obey(orders);
@@ -114,6 +119,23 @@ final class HostReporter implements Task.Step {
             }
             return Trigger.after(RETRY_INTERVAL);
         }
+    }
+
+    /**
+     * Takes the options that this host has not stored from its document on the config servers. Before
+     * {@link DataFormat#HOST_HISTORIES}, hosts may have stored none, and a primary may take a reported default for a change.
+     */
+    private void recallOptions(String servers, Operation operation) {
+        HostProfile known = HostProfile.OMITTED.over(directory.file().profile());
+        if (!recalled && (known.locality() == null || known.zones() == null || known.shards() == null)) {
+            host.peers()
+                    .storedRow(directory.file().address(), servers, operation)
+                    .filter(row -> row.state() != HostRow.State.REMOVED)
+                    .filter(row -> directory.file().cluster() == null
+                            || row.cluster().equals(directory.file().cluster()))
+                    .ifPresent(row -> directory.update(file -> file.recalling(HostProfile.of(row))));
+        }
+        recalled = true;
     }
 
     private String findCluster(Operation operation) {

@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
@@ -225,12 +226,16 @@ final class HostedMember {
     private void initiateIfOrdered(Operation operation) {
         HostFile.Member stored = host.directory().file().member(set).orElseThrow();
         ReplicaSet replicaSet = running().map(found -> found.member().set()).orElse(null);
-        if (replicaSet != null && stored.initiate()) {
+        // A new shard takes the cluster's data format, which the orders state, so that the way back stays open.
+        Optional<Integer> format =
+                config ? Optional.of(DataFormat.LATEST) : host.orders().map(HostOrders::format);
+        if (replicaSet != null && stored.initiate() && format.isPresent()) {
             try {
                 replicaSet
                         .changes()
                         .initiate(
                                 Optional.empty(),
+                                format.get(),
                                 operation.task("replSetInitiate", Deadline.in(clock, INITIATE_TIMEOUT_MILLIS)));
             } catch (CommandException e) {
                 if (e.code() != ErrorCode.ALREADY_INITIALIZED) {

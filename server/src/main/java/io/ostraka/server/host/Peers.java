@@ -13,6 +13,7 @@ import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport;
+import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.auth.Introduction;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
@@ -21,13 +22,16 @@ import io.ostraka.wire.transport.Sockets;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Function;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -129,6 +133,21 @@ final class Peers implements AutoCloseable {
             }
             throw e;
         }
+    }
+
+    /** Reads a host's document from the config server primary. */
+    Optional<HostRow> storedRow(String host, String configServers, Operation operation) {
+        String primary = findPrimary(ReplicaSetClient.hostsOf(configServers), operation);
+        BsonDocument find = new BsonDocument("find", new BsonString(HostRow.COLLECTION))
+                .append("filter", new BsonDocument("_id", new BsonString(host)));
+        Operation limited = operation.task("find", operation.deadline().atMost(TIMEOUT_MILLIS));
+        BsonArray rows = client.run(primary, "config", RawDocument.of(find), limited)
+                .toBson()
+                .getDocument("cursor")
+                .getArray("firstBatch");
+        return rows.isEmpty()
+                ? Optional.empty()
+                : Optional.of(Records.decode(HostRow.class, rows.getFirst().asDocument()));
     }
 
     private String findPrimary(List<String> members, Operation operation) {

@@ -3,6 +3,7 @@ package io.ostraka.server.host;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.CheckedFile;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.replicaset.History;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.sharding.hosts.HostOrders;
@@ -33,14 +34,25 @@ final class Witness {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     private static final String FILE = "ostraka.seen";
 
-    /** The contents of the file. {@code format} is the highest data format that the config servers have reported. */
-    public record Stored(String cluster, int format, List<SeenHistories> sets, List<HostOrders.Removed> removed) {}
+    /**
+     * The contents of the file.
+     *
+     * @param format the highest data format that the config servers have reported
+     * @param configVersions those of this host's members, for the time until they are open
+     */
+    public record Stored(
+            String cluster,
+            int format,
+            List<SeenHistories> sets,
+            List<HostOrders.Removed> removed,
+            Map<String, Integer> configVersions) {}
 
     private final HostDirectory directory;
     private final Path file;
     private final Runnable onDispute;
     private final Map<String, SeenHistories> sets = new ConcurrentHashMap<>();
     private final Map<String, ReplicaSet> members = new ConcurrentHashMap<>();
+    private final Map<String, Integer> configVersions = new ConcurrentHashMap<>();
     private volatile List<HostOrders.Removed> removed = List.of();
     private volatile int format;
     private Object savedOutline = "";
@@ -59,6 +71,7 @@ final class Witness {
                     stored.sets().forEach(seen -> sets.put(seen.set(), seen));
                     removed = stored.removed();
                     format = stored.format();
+                    configVersions.putAll(stored.configVersions());
                 }
             }
         } catch (IOException e) {
@@ -89,6 +102,7 @@ final class Witness {
             return Optional.empty();
         }
         try {
+            member.config().ifPresent(config -> configVersions.put(set, config.version()));
             History history = member.history().current();
             History named = history.withVoters(
                     history.voters().stream().map(this::hostOf).toList());
@@ -150,6 +164,15 @@ final class Witness {
         });
     }
 
+    /** Returns the configuration versions of this host's members, which expose an older copy before {@link DataFormat#HOST_HISTORIES}. */
+    Map<String, Integer> configVersions() {
+        for (String set : members.keySet()) {
+            var _ = held(set);
+        }
+        configVersions.keySet().removeIf(set -> directory.file().member(set).isEmpty());
+        return Map.copyOf(configVersions);
+    }
+
     int format() {
         return format;
     }
@@ -178,8 +201,14 @@ final class Witness {
     /** Stores what was seen if more than an index has changed. Only one thread may call it at a time. */
     void save() {
         String cluster = directory.file().cluster();
-        Stored stored = new Stored(String.valueOf(cluster), format, List.copyOf(new TreeMap<>(sets).values()), removed);
-        List<Object> outline = new ArrayList<>(List.of(stored.cluster(), stored.format(), stored.removed()));
+        Stored stored = new Stored(
+                String.valueOf(cluster),
+                format,
+                List.copyOf(new TreeMap<>(sets).values()),
+                removed,
+                Map.copyOf(configVersions));
+        List<Object> outline =
+                new ArrayList<>(List.of(stored.cluster(), stored.format(), stored.removed(), stored.configVersions()));
         for (SeenHistories seen : stored.sets()) {
             for (History history : seen.standing()) {
                 outline.add(List.of(history.last().epoch(), history.forcedAt(), history.voters()));

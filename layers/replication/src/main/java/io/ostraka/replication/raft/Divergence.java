@@ -7,6 +7,7 @@ import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
+import java.util.function.LongPredicate;
 import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
 import org.apache.ratis.server.RaftServer;
@@ -27,9 +28,11 @@ public final class Divergence {
     private static final String MARKER = "diverged";
 
     private final Path directory;
+    private final LongPredicate keepsEntriesOf;
     private final Consumer<Throwable> onFailure;
 
-    Divergence(Path directory, Consumer<Throwable> onFailure) {
+    Divergence(Path directory, LongPredicate keepsEntriesOf, Consumer<Throwable> onFailure) {
+        this.keepsEntriesOf = keepsEntriesOf;
         this.directory = directory;
         this.onFailure = onFailure;
     }
@@ -49,6 +52,27 @@ public final class Divergence {
         for (TermIndex entry : leaderEntries) {
             if (conflict(committed, entry)) {
                 throw stop("It has committed " + describe(committed) + ", but the primary has " + describe(entry));
+            }
+        }
+        checkUncommitted(division, leaderTerm, leaderEntries);
+    }
+
+    private void checkUncommitted(RaftServer.Division division, long leaderTerm, List<TermIndex> leaderEntries)
+            throws IOException {
+        RaftLog log = division.getRaftLog();
+        TermIndex last = log.getLastEntryTermIndex();
+        if (last == null
+                || last.getTerm() >= leaderTerm
+                || division.getRaftConf().getPeer(division.getId()) == null) {
+            return;
+        }
+        TermIndex proposed = EntryOrigin.lastBefore(log, last.getIndex() + 1)
+                .map(EntryOrigin::position)
+                .orElse(null);
+        for (TermIndex entry : leaderEntries) {
+            if (proposed != null && conflict(proposed, entry) && keepsEntriesOf.test(proposed.getTerm())) {
+                throw stop("It has " + describe(proposed) + ", which may have been acknowledged, but the primary has "
+                        + describe(entry));
             }
         }
     }

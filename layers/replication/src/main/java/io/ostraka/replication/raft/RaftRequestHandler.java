@@ -53,7 +53,7 @@ final class RaftRequestHandler {
         this.server = server;
         this.context = context;
         this.leader = leader;
-        Divergence divergence = new Divergence(directory, onFailure);
+        Divergence divergence = new Divergence(directory, context.transport()::keepsEntriesOf, onFailure);
         appends = new AppendHandler(context.gate(), context.files().directory(), divergence);
         checkpoints = new CheckpointHandler(context.gate(), context.files().directory(), divergence, onFailure);
         handover = new StalledHandover(context);

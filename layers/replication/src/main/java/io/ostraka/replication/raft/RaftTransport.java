@@ -24,6 +24,11 @@ public interface RaftTransport {
         return true;
     }
 
+    /** Whether this voter must stop instead of truncating entries of a term, even if it has not learned of their commit. */
+    default boolean keepsEntriesOf(long term) {
+        return false;
+    }
+
     /** The member's host reports that no process listens at its address. */
     final class RefusedException extends IOException {
         private static final long serialVersionUID = 1;

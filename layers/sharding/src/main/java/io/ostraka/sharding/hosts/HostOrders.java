@@ -1,5 +1,6 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.PrimaryView;
 import java.util.ArrayList;
@@ -59,6 +60,11 @@ public record HostOrders(
             @Nullable String primary,
             int step,
             @Nullable MemberChange change) {}
+
+    /** Returns the data format of the config servers. */
+    public int format() {
+        return details == null ? DataFormat.HOST_HISTORIES.since() - 1 : details.format();
+    }
 
     public Optional<Order> of(String set) {
         return sets.stream().filter(order -> order.set().equals(set)).findFirst();

@@ -1,6 +1,7 @@
 package io.ostraka.wire.auth;
 
 import java.util.Optional;
+import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,8 +28,9 @@ public interface Introduction {
         return new BsonDocument();
     }
 
-    /** Returns why a server that has not introduced itself, and supports data formats up to this one, must be treated as absent. */
-    default Optional<String> whyTooOld(int maxFormat) {
+    /** Returns why a server that has not introduced itself, and supports data formats up to this one, must be treated as absent.
+     * {@code hello} asks it, and returns an empty document if it refuses. */
+    default Optional<String> whyTooOld(String address, int maxFormat, Supplier<BsonDocument> hello) {
         return Optional.empty();
     }
 

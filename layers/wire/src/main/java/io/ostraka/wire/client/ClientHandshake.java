@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.AUTHENTICATION_FAILED;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.wire.auth.ClusterKey;
@@ -92,10 +93,23 @@ final class ClientHandshake {
         Optional<String> absent =
                 proven.get(ClusterProtocol.GREETING) instanceof BsonDocument theirGreeting && !theirGreeting.isEmpty()
                         ? key.introduction().whyAbsent(theirGreeting)
-                        : key.introduction().whyTooOld(maxFormat);
+                        : key.introduction().whyTooOld(address, maxFormat, () -> hello(ask));
         if (absent.isPresent()) {
             throw ErrorCode.HOST_UNREACHABLE.because("%s %s: %s", PeerConnection.NOT_CONNECTED, address, absent.get());
         }
         return mine;
+    }
+
+    private static BsonDocument hello(UnaryOperator<RawDocument> ask) {
+        try {
+            return ask.apply(
+                            new RawBuilder().put("hello", 1).put("$db", "admin").build())
+                    .toBson();
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.NOT_PRIMARY_OR_SECONDARY) {
+                return new BsonDocument(); // A detached member refuses all requests of the cluster anyway.
+            }
+            throw e;
+        }
     }
 }

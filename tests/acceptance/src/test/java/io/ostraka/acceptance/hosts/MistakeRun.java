@@ -353,8 +353,8 @@ final class MistakeRun {
 
     /** Does what the runbooks say for a replica set that gets no primary by itself. */
     private void forceWhereStuck(List<Integer> preferred) {
-        for (String set : sets) {
-            Deadline patience = Deadline.in(Clock.SYSTEM, PATIENCE_MILLIS);
+        Deadline patience = Deadline.in(Clock.SYSTEM, PATIENCE_MILLIS);
+        for (String set : sets.reversed()) {
             operator.await("a primary of " + set, () -> {
                 if (operator.hasUndisputedPrimary(set)) {
                     return true;

@@ -145,6 +145,60 @@ class OutdatedHostTest {
 
     @Test
     @Tag("long")
+    void aDisputedSecondaryCanBeForced() {
+        try (Operator operator = new Operator(directory, false)) {
+            create(operator);
+            Path copy = operator.snapshot(0);
+            grow(operator, 1, 2);
+
+            operator.stop(operator.running());
+            Snapshots.putBack(copy, operator.directory(0));
+            operator.start(0);
+            List<String> meanwhile = operator.insert(0, 2);
+            operator.start(1);
+            operator.await("a tie", () -> operator.healthProblems().contains("historiesDiverged"));
+            SETS.reversed().forEach(set -> operator.force(1, set));
+
+            operator.awaitSettled(1);
+            checkAllReturn(operator);
+            assertThat(meanwhile).allMatch(operator::isKept);
+        }
+    }
+
+    @Test
+    void aWriteWhoseCommitItsOnlyHolderNeverLearnedIsKept() {
+        try (Operator operator = new Operator(directory, false)) {
+            create(operator);
+            grow(operator, 1, 2);
+            operator.await(
+                    "the primary at home",
+                    () -> operator.member(0, "shard0").orElseThrow().member().isLeader());
+            operator.awaitSettled(3);
+            operator.stop(List.of(2));
+            Path primary = operator.snapshot(0);
+            Path before = operator.snapshot(1);
+            String last = operator.insert(0, 1).getFirst();
+            Path after = operator.snapshot(1);
+            operator.stop(operator.running());
+
+            // The secondary has the entry in its log, as if it had crashed before it heard of the commit.
+            Snapshots.putBack(primary, operator.directory(0));
+            Snapshots.putBack(before, operator.directory(1));
+            Snapshots.putBack(
+                    after.resolve("members/shard0/raft"), operator.directory(1).resolve("members/shard0/raft"));
+            operator.start(0);
+            operator.start(2);
+            written.addAll(operator.insert(2, 1));
+            operator.start(1);
+            operator.awaitListed("keptData"::equals);
+            operator.awaitSettled(3);
+            checkAllReturn(operator);
+            assertThat(operator.isKept(last)).isTrue();
+        }
+    }
+
+    @Test
+    @Tag("long")
     void aLostMajorityThatHasMetTheSurvivorDoesNotServeWithoutIt() {
         try (Operator operator = new Operator(directory, false)) {
             create(operator);
