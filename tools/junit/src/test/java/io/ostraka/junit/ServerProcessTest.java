@@ -71,11 +71,12 @@ class ServerProcessTest {
 
     @Test
     void aFailedStartShowsTheOutput() throws IOException {
-        Files.writeString(home.resolve("conf/jvm-required.options"), "-XX:+NoSuchOption", StandardCharsets.UTF_8);
+        Files.writeString(
+                home.resolve("conf/jvm-required.options"), "--add-modules=no.such.module", StandardCharsets.UTF_8);
         try (ServerProcess process = new ServerProcess(home)) {
             assertThatIllegalStateException()
                     .isThrownBy(() -> new ClusterHandle(process, 1, 1))
-                    .withMessageContaining("NoSuchOption");
+                    .withMessageContaining("no.such.module");
         }
     }
 
