@@ -7,6 +7,7 @@ import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
+import java.time.Duration;
 import java.util.concurrent.CountDownLatch;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -92,6 +93,14 @@ final class Console {
     /** Exits at once, with {@link ExitCode#FATAL}. */
     void abort(Throwable cause) {
         fatal.abort(cause);
+    }
+
+    /** Aborts if the program still runs after some time. */
+    void abortAfter(Duration limit, String reason) {
+        var _ = Thread.ofPlatform().daemon().name("time-limit").start(() -> {
+            Clock.SYSTEM.pause(limit.toNanos());
+            abort(new IllegalStateException(reason));
+        });
     }
 
     /** Aborts when a background thread dies of an {@link Error}, the heap stays full or virtual threads stop running. */

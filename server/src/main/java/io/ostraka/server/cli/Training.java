@@ -25,11 +25,7 @@ final class Training {
     private Training() {}
 
     static ExitCode run(Console console) {
-        var _ = Thread.ofPlatform().daemon().name("training-limit").start(() -> {
-            Clock.SYSTEM.pause(LIMIT.toNanos());
-            console.abort(
-                    new IllegalStateException("The training run did not end within " + LIMIT.toMinutes() + " minutes"));
-        });
+        console.abortAfter(LIMIT, "The training run did not end within " + LIMIT.toMinutes() + " minutes");
         train(console, () -> {
                     long end = Clock.SYSTEM.nanos() + DURATION.toNanos();
                     return _ -> Clock.SYSTEM.nanos() < end;
