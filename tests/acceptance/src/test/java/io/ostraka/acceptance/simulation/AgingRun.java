@@ -172,6 +172,8 @@ public final class AgingRun {
             Pattern.compile("(?m)^ *\\d+: +(\\d+) +(\\d+) +(\\S+)")
                     .matcher(histogram.toString())
                     .results()
+                    // The collector fills gaps with these, which are no objects of the program.
+                    .filter(row -> !row.group(3).contains("jdk.internal.vm.Filler"))
                     .forEach(row -> {
                         print("objects of " + row.group(3), Long.parseLong(row.group(1)));
                         if (row.group(3).startsWith("[")) {
