@@ -13,6 +13,7 @@ import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.bson.BsonBoolean;
@@ -35,6 +36,8 @@ public final class MemberHistory {
     /** The field beside the epochs with the member ID of the last one's primary. */
     private static final String PRIMARY = "primary";
 
+    private static final long NO_TERM = -1;
+
     private record Parsed(RawDocument stored, History history) {}
 
     private record OwnEpoch(Leadership leadership, long id) {}
@@ -50,6 +53,8 @@ public final class MemberHistory {
     private final AtomicBoolean refused = new AtomicBoolean();
 
     private volatile boolean onHost;
+    private volatile long keptTerm = NO_TERM;
+    private volatile long copiedTerm = NO_TERM;
     private volatile @Nullable Parsed parsed;
     private @Nullable OwnEpoch own;
 
@@ -273,10 +278,28 @@ public final class MemberHistory {
     boolean mayHaveAcknowledged(long term) {
         try {
             RawDocument stored = data.findRaw(EPOCHS).orElse(null);
-            return onHost && stored != null && stored().term() == term && !self().equals(stored.get(PRIMARY));
+            if (!onHost
+                    || term == copiedTerm
+                    || stored == null
+                    || stored().term() != term
+                    || self().equals(stored.get(PRIMARY))) {
+                return false;
+            }
+            keptTerm = term;
+            return true;
         } catch (CommandException closingOrResyncing) {
             return false;
         }
+    }
+
+    /** Returns the term whose entries this member has refused to truncate, which has stopped it. */
+    public OptionalLong keptTerm() {
+        return keptTerm == NO_TERM ? OptionalLong.empty() : OptionalLong.of(keptTerm);
+    }
+
+    /** Lets this member truncate the entries of a term, of which its host has kept a copy. */
+    public void allowTruncating(long term) {
+        copiedTerm = term;
     }
 
     private BsonString self() {

@@ -36,6 +36,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -216,7 +217,7 @@ public final class Host implements AutoCloseable {
     }
 
     /** Opens a member through the usual startup path. Its failure ends the process only if the whole JVM is affected. */
-    MemberProcess open(HostFile.Member member, Path folder) {
+    MemberProcess open(HostFile.Member member, Path folder, OptionalLong copiedTerm) {
         MemberProcess.Settings own = settings.member(member, folder, servers.resources());
         return servers.start(
                 settings.server(
@@ -229,7 +230,10 @@ public final class Host implements AutoCloseable {
                         memberParameters,
                         new MemberHooks(settings.process().hooks())),
                 own,
-                opened -> witness.attach(member.set(), opened.set()));
+                opened -> {
+                    copiedTerm.ifPresent(opened.set().history()::allowTruncating);
+                    witness.attach(member.set(), opened.set());
+                });
     }
 
     private record MemberHooks(ProcessHooks process) implements ProcessHooks {

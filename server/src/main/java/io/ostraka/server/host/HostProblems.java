@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replicaset.History;
 import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport.Problem;
 import io.ostraka.storage.StorageFailure;
 import java.time.Duration;
@@ -113,7 +114,8 @@ final class HostProblems {
         List<Problem> lasting = new ArrayList<>();
         for (Problem problem : find()) {
             boolean canPass = problem.code().equals(DIVERGED) || problem.code().equals(OUTDATED);
-            Deadline shownFrom = found.getOrDefault(problem, Deadline.in(clock, GRACE_MILLIS));
+            Deadline shownFrom = found.getOrDefault(
+                    problem, Deadline.in(clock, problem.code().equals(OUTDATED) ? 3 * GRACE_MILLIS : GRACE_MILLIS));
             next.put(problem, shownFrom);
             if (!canPass || shownFrom.hasPassed()) {
                 lasting.add(problem);
@@ -162,8 +164,9 @@ final class HostProblems {
                 problems.add(new Problem(
                         OUTDATED,
                         "The member of " + seen.set() + " on " + address + " is outdated",
-                        "It waits for a primary with the newer writes. Start the hosts "
-                                + seen.standing().getFirst().voters() + ", or force a configuration." + RUNBOOK));
+                        "It waits for a primary with the newer writes. Start those of the hosts "
+                                + seen.standing().getFirst().voters()
+                                + " that are down. Force a configuration only if they are lost." + RUNBOOK));
             }
         }
         gone.values().removeIf(entry -> entry.shownUntil().hasPassed());
@@ -185,7 +188,12 @@ final class HostProblems {
         try {
             return member != null
                     && member.history().isOutdated()
-                    && (member.history().isDisputed() || member.primary().isEmpty());
+                    && (member.history().isDisputed()
+                            || (member.primary().isEmpty()
+                                    && host.orders()
+                                            .flatMap(orders -> orders.of(set))
+                                            .map(HostOrders.Order::primary)
+                                            .isEmpty()));
         } catch (CommandException | StorageFailure closingOrFailing) {
             return false;
         }

@@ -30,6 +30,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -72,6 +73,11 @@ final class HostedMember {
     private volatile long bytes;
     private int currentStep;
     private boolean unsynced;
+
+    /** The term of log entries that the member must truncate, before and after its files were copied. */
+    private OptionalLong uncopiedTerm = OptionalLong.empty();
+
+    private OptionalLong copiedTerm = OptionalLong.empty();
     private long backoffMillis;
     private long openedNanos;
     private long reopenNanos;
@@ -149,6 +155,16 @@ final class HostedMember {
         if (current != null && current.failure().isPresent()) {
             fail(current.failure().orElseThrow());
             close();
+            uncopiedTerm = current.member().set().history().keptTerm();
+        }
+        if (uncopiedTerm.isPresent()) {
+            host.kept()
+                    .copy(
+                            set,
+                            folder,
+                            host.settings().process().ids().objectId().toHexString());
+            copiedTerm = uncopiedTerm;
+            uncopiedTerm = OptionalLong.empty();
         }
         if (!host.allowsMembers()) {
             close();
@@ -178,7 +194,7 @@ final class HostedMember {
     private void open() {
         try {
             var _ = Durable.createDirectories(folder);
-            MemberProcess opened = host.open(host.directory().file().member(set).orElseThrow(), folder);
+            MemberProcess opened = host.open(host.directory().file().member(set).orElseThrow(), folder, copiedTerm);
             process = opened;
             error = null;
             host.room().noteListening(address);

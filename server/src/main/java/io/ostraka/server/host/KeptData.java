@@ -43,6 +43,9 @@ final class KeptData {
     /** The file with the last write in a directory. It is written there, so that it never describes a member that has run since. */
     private static final String LAST_WRITE = "ostraka.lastwrite";
 
+    /** Matches all files of a member except its search indexes and its ballast. */
+    private static final String NOT_DERIVED = "(?!search$|.*ballast).*";
+
     /** {@code reason} is empty if the deletion may only be a matter of time. */
     private record Finding(boolean redundant, String reason) {
         static final Finding REDUNDANT = new Finding(true, "");
@@ -53,11 +56,13 @@ final class KeptData {
         }
     }
 
+    private final Path hostDirectory;
     private final Path root;
     private final Peers peers;
     private volatile List<HostReport.Kept> listed = List.of();
 
     KeptData(Path hostDirectory, Peers peers) {
+        this.hostDirectory = hostDirectory;
         root = hostDirectory.resolve("kept").toAbsolutePath();
         this.peers = peers;
     }
@@ -74,6 +79,29 @@ final class KeptData {
             CheckedFile.replace(
                     target.resolve(LAST_WRITE), Records.encode(last.get()).toJson());
         }
+    }
+
+    /** Copies the directory of a stopped member that will continue. Table files never change, so the copy shares them. */
+    void copy(String set, Path folder, String name) throws IOException {
+        Path draft = HostDirectory.own(hostDirectory).resolve("copy-" + set);
+        Directories.delete(draft);
+        copyTree(folder, draft);
+        Path target = Durable.createDirectories(root.resolve(set)).resolve(name);
+        Durable.syncParent(Files.move(draft, target, StandardCopyOption.ATOMIC_MOVE));
+    }
+
+    private static void copyTree(Path from, Path to) throws IOException {
+        if (from.toString().endsWith(".sst")) {
+            Files.createLink(to, from);
+            return;
+        }
+        Files.copy(from, to, StandardCopyOption.COPY_ATTRIBUTES);
+        if (Files.isDirectory(from)) {
+            for (Path child : Directories.list(from, NOT_DERIVED)) {
+                copyTree(child, to.resolve(String.valueOf(child.getFileName())));
+            }
+        }
+        Durable.sync(to);
     }
 
     /** Deletes the directory of a stopped member that has applied nothing. */

@@ -71,8 +71,14 @@ public final class Divergence {
                 .orElse(null);
         for (TermIndex entry : leaderEntries) {
             if (proposed != null && conflict(proposed, entry) && keepsEntriesOf.test(proposed.getTerm())) {
-                throw stop("It has " + describe(proposed) + ", which may have been acknowledged, but the primary has "
-                        + describe(entry));
+                // No marker: the member can continue once its host has copied its files.
+                RaftFailure failure = new RaftFailure(
+                        "This member has " + describe(proposed)
+                                + ", which may have been acknowledged, but the primary has " + describe(entry)
+                                + ". Its host keeps a copy of its files, and then reopens it.",
+                        null);
+                onFailure.accept(failure);
+                throw new IOException(failure.getMessage(), failure);
             }
         }
     }

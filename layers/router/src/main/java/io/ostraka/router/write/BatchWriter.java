@@ -452,7 +452,7 @@ public final class BatchWriter {
                 fail(
                         index,
                         ErrorCode.QUERY_PLAN_KILLED.because(
-                                "The write to %s may have skipped or repeated a document whose shard key changed while a shard failed over or was unreachable. Check the documents.",
+                                "The write to %s may have skipped or repeated a document, if its shard key changed while a shard failed over or was unreachable. Check the documents.",
                                 namespace));
             }
         }

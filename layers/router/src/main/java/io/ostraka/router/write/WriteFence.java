@@ -26,6 +26,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonBoolean;
@@ -39,6 +40,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class WriteFence implements AutoCloseable {
     private static final long RENEWAL_NANOS = TimeUnit.MILLISECONDS.toNanos(FenceRequests.LEASE_MILLIS / 5);
+    private static final long LEASE_NANOS = TimeUnit.MILLISECONDS.toNanos(FenceRequests.LEASE_MILLIS);
     private static final long MESSAGE_TIMEOUT_MILLIS = 3_000;
     private static final int MAX_PAUSE_MILLIS = 20;
 
@@ -48,12 +50,18 @@ final class WriteFence implements AutoCloseable {
     /**
      * The shards that may hold the fence of one attempt.
      *
-     * @param terms the terms in which they have set it
+     * @param confirmed the last reply of each
      * @param broken whether any reply has shown that a shard key may have changed
      */
-    private record Held(long id, List<ShardId> shards, Map<ShardId, Long> terms, AtomicBoolean broken) {
+    private record Held(long id, List<ShardId> shards, Map<ShardId, Confirmed> confirmed, AtomicBoolean broken) {
         static final Held NONE = new Held(0, List.of(), Map.of(), new AtomicBoolean());
     }
+
+    /**
+     * @param nanos when the request was sent
+     * @param isLeased whether the primary of that term still had the fence, as far as the router can tell
+     */
+    private record Confirmed(long term, long nanos, boolean isLeased) {}
 
     private final ClusterServices services;
     private final Routing routing;
@@ -101,8 +109,9 @@ final class WriteFence implements AutoCloseable {
         held = new Held(
                 request.id(),
                 shards.stream().filter(shard -> !failures.containsKey(shard)).toList(),
-                Map.of(),
+                new ConcurrentHashMap<>(),
                 new AtomicBoolean());
+        long sentNanos = services.clock().nanos();
         List<ShardAnswer> answers = services.gather()
                 .ask(
                         routing.namespace().database(),
@@ -115,19 +124,20 @@ final class WriteFence implements AutoCloseable {
                                         true))
                                 .toList(),
                         operation);
-        Map<ShardId, Long> holding = new LinkedHashMap<>();
+        Map<ShardId, Confirmed> holding = new LinkedHashMap<>();
         boolean complete = true;
         for (ShardAnswer answer : answers) {
             switch (answer) {
                 case ShardAnswer.Done done
                 when BsonBoolean.TRUE.equals(done.reply().get(Acquire.HELD)) ->
-                    holding.put(done.shard(), term(done.reply()));
+                    holding.put(done.shard(), new Confirmed(term(done.reply()), sentNanos, true));
                 case ShardAnswer.Done _ -> complete = false;
                 case ShardAnswer.Failed failed -> failures.put(failed.shard(), failed.error());
             }
         }
         operation.checkAlive(); // A request that was cancelled may have set its fence.
-        held = new Held(request.id(), List.copyOf(holding.keySet()), holding, new AtomicBoolean());
+        held = new Held(
+                request.id(), List.copyOf(holding.keySet()), new ConcurrentHashMap<>(holding), new AtomicBoolean());
         ScatterGather.throwStale(answers);
         return complete;
     }
@@ -154,7 +164,8 @@ final class WriteFence implements AutoCloseable {
     boolean releaseIntact() {
         Held ending = held;
         held = Held.NONE;
-        return renew(ending, true, Timeouts.PRIMARY.millis())
+        long left = TimeUnit.NANOSECONDS.toMillis(operation.deadline().nanosLeft());
+        return renew(ending, true, Math.clamp(left, MESSAGE_TIMEOUT_MILLIS, Timeouts.PRIMARY.millis()))
                 && !ending.broken().get();
     }
 
@@ -178,6 +189,7 @@ final class WriteFence implements AutoCloseable {
             return true;
         }
         RawDocument command = new Renew(routing.namespace(), fence.id(), releases).toRaw();
+        long sentNanos = services.clock().nanos();
         List<ShardAnswer> answers = services.gather()
                 .ask(
                         "admin",
@@ -189,7 +201,7 @@ final class WriteFence implements AutoCloseable {
         for (ShardAnswer answer : answers) {
             if (!(answer instanceof ShardAnswer.Done done)) {
                 replied = false;
-            } else if (!isIntact(done.reply(), fence.terms().getOrDefault(done.shard(), NO_TERM))
+            } else if (!confirm(fence, done.shard(), done.reply(), sentNanos)
                     // A renewal that the release has overtaken finds no fence, although the write is over.
                     && (releases || held.id() == fence.id())) {
                 fence.broken().set(true);
@@ -198,10 +210,20 @@ final class WriteFence implements AutoCloseable {
         return replied;
     }
 
-    /** A primary knows only the key changes of its own term, so no term may lie between the fence's and the reply's. */
-    private static boolean isIntact(RawDocument reply, long fencedTerm) {
+    /**
+     * A primary knows only the key changes of its own term. A later one can therefore confirm the fence only if no term lies
+     * between them, and if the fence cannot have expired before its own term ended.
+     */
+    private boolean confirm(Held fence, ShardId shard, RawDocument reply, long sentNanos) {
+        Confirmed last = fence.confirmed().getOrDefault(shard, new Confirmed(NO_TERM, 0, false));
+        long term = term(reply);
+        boolean lasted = last.isLeased() && services.clock().nanos() - last.nanos() < LEASE_NANOS;
+        fence.confirmed().put(shard, new Confirmed(term, sentNanos, lasted && term == last.term()));
         return BsonBoolean.TRUE.equals(reply.get(Renew.INTACT))
-                && (fencedTerm == NO_TERM || term(reply) <= fencedTerm + 1);
+                && (term == last.term()
+                        || last.term() == NO_TERM
+                        || term == NO_TERM
+                        || (lasted && term == last.term() + 1));
     }
 
     private static long term(RawDocument reply) {
