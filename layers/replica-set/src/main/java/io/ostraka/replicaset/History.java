@@ -26,7 +26,7 @@ public record History(String group, long term, long forcedAt, long omitted, List
 
     /**
      * The part of an epoch that a copy holds. Its last index is at least {@code held} and at most {@code limit}. The two differ
-     * only if a later primary has recorded no epoch, and the member was restarted since.
+     * only if a later primary has recorded no epoch, and the member was restarted without the log of that time.
      */
     public record Epoch(long id, long held, long limit) {}
 

@@ -94,6 +94,14 @@ public final class MemberHistory {
             }
         }
         boolean sameGroup = applied.incarnation().toString().equals(history.group());
+        // A primary that is elected while all hosts stop records no epoch. After the restart, only the log shows the
+        // end.
+        Optional<LogPosition> logged = set.raft()
+                .filter(raft -> sameGroup && raft.incarnation().equals(applied.incarnation()))
+                .flatMap(raft -> raft.log().lastOfTerm(history.term(), applied));
+        if (logged.isPresent()) {
+            return history.endingAt(logged.get().index(), logged.get().index());
+        }
         return history.endingAt(history.last().index(), sameGroup ? applied.index() : Long.MAX_VALUE);
     }
 

@@ -143,7 +143,8 @@ public record SeenHistories(String set, List<History> standing, List<History> be
         int holders = 0;
         for (String voter : voters) {
             History history = held.getOrDefault(voter, History.NONE);
-            if (candidate.contains(history) && rivals.stream().noneMatch(rival -> rival.contains(history))) {
+            boolean isPart = candidate.contains(history) && rivals.stream().noneMatch(rival -> rival.contains(history));
+            if (isPart || history.contains(candidate)) {
                 holders++;
             }
         }

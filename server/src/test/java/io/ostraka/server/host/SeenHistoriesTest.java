@@ -96,6 +96,13 @@ class SeenHistoriesTest {
     }
 
     @Test
+    void aVoterThatKnowsOnlyAnUpperBoundOfItsEpochCounts() {
+        History later = SNAPSHOT.endingAt(20, 20).withVoters(List.of("a", "b", "c"));
+        Map<String, History> held = Map.of("a", RESTARTED, "b", later.endingAt(5, 22), "c", later);
+        assertThat(seen(later, RESTARTED).decide(held, Set.of()).standing()).containsExactly(later);
+    }
+
+    @Test
     void aRemovedHostHasNoSay() {
         History replaced = CURRENT.withVoters(List.of("b"));
         SeenHistories dispute = seen(replaced, RESTARTED);

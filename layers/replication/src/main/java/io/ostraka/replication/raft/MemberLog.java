@@ -15,6 +15,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
+import org.apache.ratis.server.raftlog.RaftLog;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -60,6 +61,33 @@ public final class MemberLog {
                 .orElseGet(applier::getLastAppliedTermIndex);
         return new LogPosition(
                 self.getMemberId().getGroupId().getUuid(), Math.max(0, last.getTerm()), Math.max(0, last.getIndex()));
+    }
+
+    /** Returns the last proposal of a term that has ended by an applied position, unless the log no longer has it. */
+    public Optional<LogPosition> lastOfTerm(long term, LogPosition applied) {
+        try {
+            RaftLog log = division.get().getRaftLog();
+            long low = log.getStartIndex();
+            long high = applied.index();
+            // Terms never decrease along a log, so this finds the first entry of a later one.
+            while (low >= 0 && low < high) {
+                long middle = (low + high) >>> 1;
+                TermIndex entry = log.getTermIndex(middle);
+                if (entry == null) {
+                    return Optional.empty();
+                } else if (entry.getTerm() > term) {
+                    high = middle;
+                } else {
+                    low = middle + 1;
+                }
+            }
+            return EntryOrigin.lastBefore(log, high)
+                    .filter(last -> last.position().getTerm() == term)
+                    .map(last -> new LogPosition(
+                            applied.incarnation(), term, last.position().getIndex()));
+        } catch (IllegalStateException | RaftFailure closed) {
+            return Optional.empty();
+        }
     }
 
     long commitIndex() {

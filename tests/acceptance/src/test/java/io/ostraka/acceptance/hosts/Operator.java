@@ -7,6 +7,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.Closing;
+import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Directories;
@@ -22,8 +23,11 @@ import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.storage.StorageFailure;
+import io.ostraka.storage.StorageLimits;
+import io.ostraka.storage.StorageResources;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -365,6 +369,20 @@ final class Operator implements AutoCloseable {
         return IntStream.range(0, HOSTS)
                 .anyMatch(host -> !MarkedFiles.with(directory(host).resolve("kept"), value)
                         .isEmpty());
+    }
+
+    /** Reads the values in the data that a host keeps of the first shard, as the runbook says. */
+    Set<String> exportKept(int host) throws IOException {
+        Path kept =
+                Directories.list(directory(host).resolve("kept/shard0"), ".*").getFirst();
+        Path copy = Snapshots.take(kept, directory.resolve("export"));
+        Files.move(Files.createDirectories(copy.resolve("raft")), copy.resolve("raft.recover"));
+        try (StorageResources resources = StorageResources.open(StorageLimits.forCache(16 << 20));
+                MemberProcess member = InProcess.start(MemberProcess.Kind.SHARD, copy, "shard0", 0, resources, 0);
+                MongoClient client = MongoClients.create(
+                        "mongodb://" + member.address() + "/?directConnection=true&appName=directShardOperations")) {
+            return things(client).find().map(found -> found.getString("value")).into(new TreeSet<>());
+        }
     }
 
     void remove(int host, int through) {

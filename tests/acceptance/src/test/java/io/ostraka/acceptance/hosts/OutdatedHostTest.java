@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import io.ostraka.server.host.Host;
 import io.ostraka.sharding.hosts.HostProfile;
+import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
 import java.util.List;
@@ -46,7 +47,7 @@ class OutdatedHostTest {
     }
 
     @Test
-    void anOldCopyOfTheOnlyVoterThatStartsFirstIsSetAsideWithItsWrites() {
+    void anOldCopyOfTheOnlyVoterThatStartsFirstIsSetAsideWithItsWrites() throws IOException {
         try (Operator operator = new Operator(directory, false)) {
             create(operator);
             // After a replacement, the only voter has the Raft group that the three voters will have.
@@ -75,7 +76,7 @@ class OutdatedHostTest {
             checkAllReturn(operator);
             assertThat(operator.read(1)).doesNotContainAnyElementsOf(meanwhile);
             operator.awaitListed("keptData"::equals);
-            assertThat(meanwhile).allMatch(operator::isKept);
+            assertThat(operator.exportKept(1)).containsAll(meanwhile);
         }
     }
 
@@ -166,7 +167,7 @@ class OutdatedHostTest {
     }
 
     @Test
-    void aWriteWhoseCommitItsOnlyHolderNeverLearnedIsKept() {
+    void aWriteWhoseCommitItsOnlyHolderNeverLearnedIsKept() throws IOException {
         try (Operator operator = new Operator(directory, false)) {
             create(operator);
             grow(operator, 1, 2);
@@ -193,7 +194,7 @@ class OutdatedHostTest {
             operator.awaitListed("keptData"::equals);
             operator.awaitSettled(3);
             checkAllReturn(operator);
-            assertThat(operator.isKept(last)).isTrue();
+            assertThat(operator.exportKept(1)).contains(last);
         }
     }
 
