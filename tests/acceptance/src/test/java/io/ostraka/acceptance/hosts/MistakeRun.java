@@ -159,8 +159,9 @@ final class MistakeRun {
             List<Integer> lost = others(List.of(survivor));
             steps.add("force the members of host " + survivor);
             takeCopies("before a forced configuration", false);
+            operator.awaitShardAddresses(survivor);
             stopSettled(lost);
-            sets.forEach(set -> operator.force(survivor, set));
+            operator.forceAll(survivor, sets);
             writers.awaitAttempts(survivor, 2);
             takeCopies("after a forced configuration", false);
             lost.forEach(operator::start);

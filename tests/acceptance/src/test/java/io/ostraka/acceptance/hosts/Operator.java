@@ -11,8 +11,11 @@ import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Directories;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.host.Host;
 import io.ostraka.server.host.HostDirectory;
@@ -318,10 +321,18 @@ final class Operator implements AutoCloseable {
         }
         return members.stream()
                 .anyMatch(primary -> primary.state() == MemberState.PRIMARY
+                        && reachesMajority(primary)
                         && primary.mayServeCluster()
                         && members.stream()
                                 .allMatch(other -> primary.history()
                                         .continues(other.history().current())));
+    }
+
+    /** A primary stays in office for some seconds after it has lost its majority. */
+    private static boolean reachesMajority(ReplicaSet primary) {
+        PrimaryView view =
+                PrimaryView.read(primary, Operation.ofProcess("view", "admin", Deadline.in(Clock.SYSTEM, 10_000)));
+        return 2 * view.caughtUp() > view.voters();
     }
 
     /** Waits until root can log in to a host's members, which get their copy of the users after they were added. */
@@ -396,6 +407,24 @@ final class Operator implements AutoCloseable {
     /** Forces a configuration of one host's member alone, as the runbook says. */
     void force(int host, String set) {
         await("the forced configuration of " + set, () -> tryForce(host, set));
+    }
+
+    /** Forces all replica sets of a lost majority. The shards wait long for config servers, so those are tried first. */
+    void forceAll(int host, List<String> sets) {
+        boolean forcedConfig = tryForce(host, "config");
+        for (String set : sets.reversed()) {
+            if (!forcedConfig || !set.equals("config")) {
+                force(host, set);
+            }
+        }
+    }
+
+    /** Waits until the config servers know three members of each shard, which they learn shortly after a growth. */
+    void awaitShardAddresses(int host) {
+        await(
+                "the addresses of the shards",
+                () -> run(host, "{listShards: 1}").getList("shards", Document.class).stream()
+                        .allMatch(shard -> shard.getString("host").split(",", -1).length == 3));
     }
 
     boolean tryForce(int host, String set) {

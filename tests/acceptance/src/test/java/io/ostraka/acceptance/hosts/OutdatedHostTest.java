@@ -133,7 +133,7 @@ class OutdatedHostTest {
             List<String> meanwhile = operator.insert(0, 2);
             operator.start(1);
             operator.await("a tie", () -> operator.healthProblems().contains("historiesDiverged"));
-            SETS.forEach(set -> operator.force(0, set));
+            operator.forceAll(0, SETS);
 
             // The operator's choice outranks the majority that forms now.
             operator.start(2);
@@ -205,7 +205,7 @@ class OutdatedHostTest {
             create(operator);
             grow(operator, 1, 2);
             operator.stop(List.of(1, 2));
-            SETS.forEach(set -> operator.force(0, set));
+            operator.forceAll(0, SETS);
             written.addAll(operator.insert(0, 10));
             // A host that joins now has no member, but remembers the survivor's history.
             operator.start(3, HostProfile.ofShards(0));
