@@ -6,6 +6,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
+import io.ostraka.replicaset.MemberState;
 import io.ostraka.server.host.Host;
 import io.ostraka.sharding.hosts.HostProfile;
 import java.nio.file.Path;
@@ -255,7 +256,7 @@ final class MistakeRun {
         putBack(chosen.get(0));
         putBack(chosen.get(1));
         startInAnyOrder(stopped);
-        forceWhereStuck(chosen.reversed());
+        forceWhereStuck(chosen.subList(2, chosen.size()), chosen.subList(0, 2));
     }
 
     private void putBackAll(List<Integer> chosen) {
@@ -269,16 +270,16 @@ final class MistakeRun {
         List<Integer> restored = List.copyOf(taken.hosts().keySet());
         restored.forEach(host -> Snapshots.putBack(taken.hosts().get(host), operator.directory(host)));
         startInAnyOrder(restored);
-        if (taken.growing()) {
-            // Between two of these snapshots, the voters can have changed, so that only a minority has the last
-            // configuration.
-            forceWhereStuck(restored);
-        }
         for (int host : chosen) {
             if (!restored.contains(host)) {
                 operator.wipe(host);
                 operator.startEmpty(host, profiles.get(host));
             }
+        }
+        if (taken.growing()) {
+            // Between two of these snapshots, the voters can have changed, so that only a minority has the last
+            // configuration.
+            forceWhereStuck(restored, List.of());
         }
         operator.awaitSettled(VOTERS);
         copies.clear();
@@ -352,22 +353,41 @@ final class MistakeRun {
         }
     }
 
-    /** Does what the runbooks say for a replica set that gets no primary by itself. */
-    private void forceWhereStuck(List<Integer> preferred) {
-        Deadline patience = Deadline.in(Clock.SYSTEM, PATIENCE_MILLIS);
-        for (String set : sets.reversed()) {
-            operator.await("a primary of " + set, () -> {
-                if (operator.hasUndisputedPrimary(set)) {
+    /** Waits until the cluster settles, and follows the runbooks for each replica set that gets no primary by itself. */
+    private void forceWhereStuck(List<Integer> chosen, List<Integer> lost) {
+        Map<String, Deadline> patience = new TreeMap<>();
+        operator.await("a primary of each replica set", () -> {
+            for (String set : sets.reversed()) {
+                if (operator.hasServingPrimary(set)) {
+                    patience.remove(set);
+                } else if (patience.computeIfAbsent(set, _ -> Deadline.in(Clock.SYSTEM, PATIENCE_MILLIS))
+                                .hasPassed()
+                        && force(set, chosen, lost)) {
+                    patience.remove(set);
+                }
+            }
+            return patience.isEmpty() && operator.isSettled(VOTERS);
+        });
+    }
+
+    private boolean force(String set, List<Integer> chosen, List<Integer> lost) {
+        // A member that was copied during its initial sync looks like a running voter, but cannot vote.
+        List<Integer> stopped = lost.stream()
+                .filter(host -> operator.member(host, set)
+                        .filter(found -> found.member().set().state() == MemberState.STARTUP2)
+                        .isPresent())
+                .toList();
+        operator.stop(stopped);
+        try {
+            for (int host : chosen) {
+                if (operator.running().contains(host) && operator.tryForce(host, set)) {
+                    steps.add("force " + set + " on host " + host);
                     return true;
                 }
-                for (int host : patience.hasPassed() ? preferred : List.<Integer>of()) {
-                    if (operator.tryForce(host, set)) {
-                        steps.add("force " + set + " on host " + host);
-                        break;
-                    }
-                }
-                return false;
-            });
+            }
+            return false;
+        } finally {
+            stopped.forEach(operator::start);
         }
     }
 

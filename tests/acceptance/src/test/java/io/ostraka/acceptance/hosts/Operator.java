@@ -308,24 +308,19 @@ final class Operator implements AutoCloseable {
         return HostDirectory.read(directory(host)).map(HostFile::members).orElse(List.of());
     }
 
-    /** Whether a replica set has a primary that serves, and no member whose history that primary lacks. */
-    boolean hasUndisputedPrimary(String set) {
-        List<ReplicaSet> members = new ArrayList<>();
+    /** Whether a replica set has a primary that serves the cluster. */
+    boolean hasServingPrimary(String set) {
         for (int host : running()) {
-            if (member(host, set).isEmpty()
-                    && storedMembers(host).stream()
-                            .anyMatch(stored -> stored.set().equals(set))) {
-                return false;
+            ReplicaSet member =
+                    member(host, set).map(found -> found.member().set()).orElse(null);
+            if (member != null
+                    && member.state() == MemberState.PRIMARY
+                    && member.mayServeCluster()
+                    && reachesMajority(member)) {
+                return true;
             }
-            member(host, set).ifPresent(found -> members.add(found.member().set()));
         }
-        return members.stream()
-                .anyMatch(primary -> primary.state() == MemberState.PRIMARY
-                        && reachesMajority(primary)
-                        && primary.mayServeCluster()
-                        && members.stream()
-                                .allMatch(other -> primary.history()
-                                        .continues(other.history().current())));
+        return false;
     }
 
     /** A primary stays in office for some seconds after it has lost its majority. */
