@@ -139,6 +139,8 @@ final class ForcedReconfiguration {
                                 host,
                                 operation,
                                 error -> failures.put(host, String.valueOf(error.getMessage())))
+                        // An outdated copy serves nothing, and its host sets it aside once the new group has a primary.
+                        .filter(found -> isWanted(found) || !found.isOutdated())
                         .ifPresent(found -> byHost.put(host, found)));
         if (byHost.values().stream().noneMatch(found -> isSelf(found) && isWanted(found))) {
             throw ErrorCode.NODE_NOT_FOUND.because(
@@ -298,9 +300,7 @@ final class ForcedReconfiguration {
 
     private StoredConfig identify() {
         for (MemberProbe found : byHost.values()) {
-            // An outdated copy serves nothing, and its host sets it aside once the new group has a primary.
             if (!found.isFree()
-                    && !(found.isOutdated() && !found.isInGroupOf(set) && !isWanted(found))
                     && !(found.isInGroupOf(set) && isWanted(Objects.requireNonNull(running.get(found.id()))))) {
                 throw rejected(
                         found.isInGroupOf(set)

@@ -319,10 +319,9 @@ public final class MemberHistory {
         if (missing().isEmpty() || set.hasNoData()) {
             return false;
         }
+        Optional<RaftGroup> raft = set.raft();
         return isDisputed()
-                || set.raft()
-                        .filter(raft ->
-                                !raft.hasEnded() && !allowsCandidate(raft.log().end()))
-                        .isPresent();
+                || raft.isEmpty()
+                || (!raft.get().hasEnded() && !allowsCandidate(raft.get().log().end()));
     }
 }

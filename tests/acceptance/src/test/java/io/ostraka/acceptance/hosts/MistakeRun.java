@@ -6,7 +6,6 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.acceptance.support.MarkedFiles;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
-import io.ostraka.replicaset.MemberState;
 import io.ostraka.server.host.Host;
 import io.ostraka.sharding.hosts.HostProfile;
 import java.nio.file.Path;
@@ -371,24 +370,24 @@ final class MistakeRun {
     }
 
     private boolean force(String set, List<Integer> chosen, List<Integer> lost) {
-        // A member that was copied during its initial sync looks like a running voter, but cannot vote.
-        List<Integer> stopped = lost.stream()
-                .filter(host -> operator.member(host, set)
-                        .filter(found -> found.member().set().state() == MemberState.STARTUP2)
-                        .isPresent())
-                .toList();
-        operator.stop(stopped);
-        try {
-            for (int host : chosen) {
-                if (operator.running().contains(host) && operator.tryForce(host, set)) {
-                    steps.add("force " + set + " on host " + host);
-                    return true;
-                }
-            }
-            return false;
-        } finally {
-            stopped.forEach(operator::start);
+        if (tryForce(set, chosen)) {
+            return true;
         }
+        steps.add("stop " + lost + " after a refusal");
+        operator.stop(lost);
+        boolean forced = tryForce(set, chosen);
+        lost.forEach(operator::start);
+        return forced;
+    }
+
+    private boolean tryForce(String set, List<Integer> hosts) {
+        for (int host : hosts) {
+            if (operator.tryForce(host, set)) {
+                steps.add("force " + set + " on host " + host);
+                return true;
+            }
+        }
+        return false;
     }
 
     private void check() {
