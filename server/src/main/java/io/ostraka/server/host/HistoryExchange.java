@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
+import io.ostraka.replicaset.DivergedFiles;
 import io.ostraka.replicaset.History;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.storage.StorageFailure;
@@ -124,7 +125,14 @@ final class HistoryExchange implements Task.Step {
         HostFile file = host.directory().file();
         List<Held> members = new ArrayList<>();
         for (HostFile.Member member : file.members()) {
-            members.add(new Held(member.set(), witness.held(member.set()).orElse(null)));
+            History history = witness.held(member.set()).orElse(null);
+            // A member that Raft has found to be diverged never opens again, so nobody must wait for its history.
+            if (history == null
+                    && DivergedFiles.hasDiverged(
+                            HostDirectory.member(host.directory().root(), member.set()))) {
+                history = History.NONE;
+            }
+            members.add(new Held(member.set(), history));
         }
         return new Message(file.cluster(), address, host.directory().hostId(), process, members, seen);
     }
