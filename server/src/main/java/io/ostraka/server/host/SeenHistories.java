@@ -43,7 +43,7 @@ public record SeenHistories(String set, List<History> standing, List<History> be
                 .filter(rival -> rival.forcedAt() < history.forcedAt())
                 .toList();
         boolean continuesNone = !standing.isEmpty() && rivals.size() == standing.size();
-        if (continuesNone && outranked.isEmpty() && beaten.stream().anyMatch(lost -> isSameSide(lost, history))) {
+        if (continuesNone && outranked.isEmpty() && beaten.stream().anyMatch(lost -> sharesDefeat(lost, history))) {
             return new SeenHistories(set, standing, plusBeaten(List.of(history)));
         }
         List<History> next = new ArrayList<>(rivals);
@@ -62,14 +62,24 @@ public record SeenHistories(String set, List<History> standing, List<History> be
                         || known.last().index() > other.last().index());
     }
 
-    private static boolean isSameSide(History one, History other) {
-        return !one.hasDivergedFrom(other);
+    /** Whether the verdict against a beaten history applies to a held one. It does not if other voters could have a say. */
+    private static boolean sharesDefeat(History lost, History held) {
+        if (isGone(lost)) {
+            return false;
+        }
+        return lost.contains(held)
+                || (held.contains(lost) && Set.copyOf(lost.voters()).equals(Set.copyOf(held.voters())));
+    }
+
+    /** A history that nobody had any more is listed without voters, because no vote has beaten it. */
+    private static boolean isGone(History lost) {
+        return lost.voters().isEmpty();
     }
 
     private List<History> plusBeaten(List<History> losers) {
         List<History> next = new ArrayList<>(beaten);
         for (History loser : losers) {
-            if (next.stream().noneMatch(lost -> lost.contains(loser))) {
+            if (next.stream().noneMatch(lost -> lost.contains(loser) && (isGone(loser) || !isGone(lost)))) {
                 next.removeIf(loser::contains);
                 next.add(loser);
             }
@@ -98,18 +108,24 @@ public record SeenHistories(String set, List<History> standing, List<History> be
      */
     SeenHistories decide(Map<String, History> held, Set<String> removed) {
         List<History> gone = standing.stream()
-                .filter(history -> isGone(history, held, removed))
+                .filter(history -> hasNoHolder(history, held, removed))
                 .toList();
         List<History> left =
                 standing.stream().filter(history -> !gone.contains(history)).toList();
-        SeenHistories next = new SeenHistories(set, left, plusBeaten(gone));
+        SeenHistories next = new SeenHistories(
+                set,
+                left,
+                plusBeaten(gone.stream()
+                        .map(history -> history.withVoters(List.of()))
+                        .toList()));
         for (History history : held.values()) {
             next = next.withHeld(history);
         }
         // A majority can return to a history that lost while its hosts were empty or on the wrong directories.
         List<History> candidates = new ArrayList<>(next.standing);
         for (History lost : next.beaten) {
-            if (next.standing.stream()
+            if (!isGone(lost)
+                    && next.standing.stream()
                             .allMatch(rival -> rival.forcedAt() == lost.forcedAt() && rival.hasDivergedFrom(lost))
                     && held.values().stream().anyMatch(history -> history.contains(lost))) {
                 candidates.add(lost);
@@ -129,7 +145,7 @@ public record SeenHistories(String set, List<History> standing, List<History> be
     }
 
     /** Whether all voters of a history have replied, and none has it any more, as when all were put back from snapshots. */
-    private static boolean isGone(History history, Map<String, History> held, Set<String> removed) {
+    private static boolean hasNoHolder(History history, Map<String, History> held, Set<String> removed) {
         return history.voters().stream().allMatch(voter -> held.containsKey(voter) || removed.contains(voter))
                 && held.values().stream().noneMatch(other -> other.contains(history));
     }

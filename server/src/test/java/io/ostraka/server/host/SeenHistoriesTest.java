@@ -103,6 +103,13 @@ class SeenHistoriesTest {
     }
 
     @Test
+    void aHistoryThatWasThoughtGoneStopsItsRivalOnceAMemberContinuesIt() {
+        SeenHistories alone = seen(SNAPSHOT.endingAt(15, 15), RESTARTED).decide(Map.of("a", RESTARTED), Set.of());
+        assertThat(alone.standing()).containsExactly(RESTARTED);
+        assertThat(alone.withHeld(CURRENT).standing()).containsExactly(RESTARTED, CURRENT);
+    }
+
+    @Test
     void aRemovedHostHasNoSay() {
         History replaced = CURRENT.withVoters(List.of("b"));
         SeenHistories dispute = seen(replaced, RESTARTED);

@@ -15,7 +15,6 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replicaset.MemberState;
-import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.host.Host;
 import io.ostraka.server.host.HostDirectory;
@@ -316,18 +315,21 @@ final class Operator implements AutoCloseable {
             if (member != null
                     && member.state() == MemberState.PRIMARY
                     && member.mayServeCluster()
-                    && reachesMajority(member)) {
+                    && canCommit(member)) {
                 return true;
             }
         }
         return false;
     }
 
-    /** A primary stays in office for some seconds after it has lost its majority. */
-    private static boolean reachesMajority(ReplicaSet primary) {
-        PrimaryView view =
-                PrimaryView.read(primary, Operation.ofProcess("view", "admin", Deadline.in(Clock.SYSTEM, 10_000)));
-        return 2 * view.caughtUp() > view.voters();
+    /** A primary can stay in office without a majority that stores its entries. */
+    private static boolean canCommit(ReplicaSet primary) {
+        try {
+            primary.askForNoop(Operation.ofProcess("noop", "admin", Deadline.in(Clock.SYSTEM, 10_000)));
+            return true;
+        } catch (CommandException e) {
+            return false;
+        }
     }
 
     /** Waits until root can log in to a host's members, which get their copy of the users after they were added. */
