@@ -215,7 +215,7 @@ public final class Router implements AutoCloseable {
                                         WriteConcernGate.wrap(
                                                 FixedVariables.wrap(commands, services),
                                                 new ShardWriteConcern(services)),
-                                        services.gather().times()::nextAfterClient)))
+                                        services.gather().times()::nextAfterAllWrites)))
                         .elsewhere(OF_MEMBERS),
                 access,
                 time,

@@ -6,6 +6,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import java.util.Optional;
+import java.util.OptionalLong;
 import org.bson.BsonInt32;
 import org.jspecify.annotations.NullMarked;
 
@@ -20,6 +21,7 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
     public static final String FIELD = "$transaction";
     private static final String MAY_QUEUE = "mayQueue";
     private static final String RELOCATES = "relocates";
+    private static final String AGE_NANOS = "ageNanos";
 
     /** How a participant selects its snapshot. */
     public enum Snapshot {
@@ -65,6 +67,12 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
         return field != null && field.document().find(RELOCATES) != null;
     }
 
+    /** Returns how long before this statement was sent its transaction began, if the shard must verify the snapshot. */
+    public static OptionalLong ageNanos(Operation operation) {
+        RawCursor age = extra(operation, AGE_NANOS).orElse(null);
+        return age == null ? OptionalLong.empty() : OptionalLong.of(age.int64());
+    }
+
     static Optional<RawCursor> extra(Operation operation, String name) {
         RawCursor field = operation.client().ofCluster() ? operation.request().find(FIELD) : null;
         return field == null
@@ -72,8 +80,9 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
                 : Optional.ofNullable(field.document().find(name));
     }
 
-    public void addTo(RawBuilder command, int step, boolean mayQueue, boolean relocates) {
-        RawBuilder flags = new RawBuilder(32);
+    public void addTo(RawBuilder command, int step, boolean mayQueue, boolean relocates, OptionalLong ageNanos) {
+        RawBuilder flags = new RawBuilder(48);
+        ageNanos.ifPresent(age -> flags.put(AGE_NANOS, age));
         if (mayQueue) {
             flags.put(MAY_QUEUE, true);
         }

@@ -19,13 +19,15 @@ import org.jspecify.annotations.NullMarked;
  * @param verify whether the time may be earlier than a write that the shard had acknowledged before the read began
  * @param repeatable whether later requests read at this time too, as those of a join do
  * @param allowSecondary whether a secondary may answer once it has reached the time
+ * @param mayFallBack whether the client prefers each shard's latest state to a long wait
  */
 @NullMarked
-public record SharedSnapshot(BsonTimestamp time, boolean verify, boolean repeatable, boolean allowSecondary) {
+public record SharedSnapshot(
+        BsonTimestamp time, boolean verify, boolean repeatable, boolean allowSecondary, boolean mayFallBack) {
     private static final String FIELD = "$snapshot";
     private static final String OBSTACLE = "obstacle";
 
-    /** Why a read cannot have a snapshot, not even at a later time. */
+    /** Why a read cannot have a snapshot at present, not even at a later time. */
     public enum Obstacle {
         PREPARED_TRANSACTION("preparedTransaction"),
         NO_PRIMARY("noPrimary"),
@@ -66,7 +68,8 @@ public record SharedSnapshot(BsonTimestamp time, boolean verify, boolean repeata
                 options.getTimestamp("time"),
                 options.containsKey("verify"),
                 options.containsKey("repeatable"),
-                options.containsKey("allowSecondary")));
+                options.containsKey("allowSecondary"),
+                options.containsKey("mayFallBack")));
     }
 
     public RawBuilder addTo(RawBuilder command) {
@@ -79,6 +82,9 @@ public record SharedSnapshot(BsonTimestamp time, boolean verify, boolean repeata
         }
         if (allowSecondary) {
             command.put("allowSecondary", true);
+        }
+        if (mayFallBack) {
+            command.put("mayFallBack", true);
         }
         return command.close();
     }

@@ -52,6 +52,7 @@ public final class StateMachine implements ReplicatedState {
     private final FailedEntries failed;
     private final RecordPrefetcher prefetcher;
     private final Progress progress;
+    private final ApplyTimes applyTimes = new ApplyTimes();
     private final WriteStatistics statistics = new WriteStatistics();
     private final List<Consumer<CatalogRemovals>> removalListeners = new CopyOnWriteArrayList<>();
     private final ReentrantLock writing = new ReentrantLock();
@@ -76,6 +77,7 @@ public final class StateMachine implements ReplicatedState {
         current = new Published(state, -1);
         next = state;
         progress = new Progress(state.time());
+        applyTimes.record(clock.source().nanos(), state.time(), state.prepared());
         stored = loadStoreState();
         clock.applied(new BsonTimestamp(state.time()));
     }
@@ -210,6 +212,7 @@ public final class StateMachine implements ReplicatedState {
         Catalog before = state().catalog();
         boolean catalogChanged = !next.catalog().equals(before);
         mark.ifPresent(file -> file.advance(next));
+        applyTimes.record(clock.source().nanos(), next.time(), next.prepared());
         current = new Published(next, sequence);
         clock.applied(new BsonTimestamp(next.time()));
         if (catalogChanged) {
@@ -246,6 +249,10 @@ public final class StateMachine implements ReplicatedState {
 
     public Progress progress() {
         return progress;
+    }
+
+    public ApplyTimes applyTimes() {
+        return applyTimes;
     }
 
     public WriteStatistics statistics() {

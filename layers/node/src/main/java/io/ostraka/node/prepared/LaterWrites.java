@@ -10,6 +10,7 @@ import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Searches the oplog for writes after a time that could change the result of a read. Single use. */
@@ -19,6 +20,9 @@ public final class LaterWrites implements AutoCloseable {
     private static final int MAX_ENTRIES = 256;
 
     private static final int MAX_BYTES = 256 << 10;
+
+    private static final Set<String> SINGLE_COLLECTION_COMMANDS =
+            Set.of("create", "drop", "collMod", "createIndexes", "dropIndexes");
 
     private final Snapshots snapshots;
     private final Snapshot latest;
@@ -35,20 +39,25 @@ public final class LaterWrites implements AutoCloseable {
 
     /** Returns when the first such write was applied, or empty if a scope has the same documents in {@code latest} as at the time. */
     public static OptionalLong first(Snapshots snapshots, Snapshot latest, long time, ReadScope scope) {
+        return first(snapshots, latest, time, latest.time(), scope);
+    }
+
+    /** Searches only the writes that were applied up to a limit. */
+    public static OptionalLong first(Snapshots snapshots, Snapshot latest, long time, long limit, ReadScope scope) {
         if (Long.compareUnsigned(latest.oplogFrom(), time + 1) > 0) {
             return OptionalLong.of(time + 1);
         }
         try (LaterWrites search = new LaterWrites(snapshots, latest, time, scope)) {
-            return search.first();
+            return search.first(limit);
         }
     }
 
-    private OptionalLong first() {
+    private OptionalLong first(long limit) {
         try (OplogReader oplog = new OplogReader(latest, time + 1, 0)) {
             long bytes = 0;
             for (int entries = 0; ; entries++) {
                 OplogRow entry = oplog.next().orElse(null);
-                if (entry == null) {
+                if (entry == null || Long.compareUnsigned(entry.time(), limit) > 0) {
                     return OptionalLong.empty();
                 }
                 bytes += oplog.bytes();
@@ -63,9 +72,14 @@ public final class LaterWrites implements AutoCloseable {
         OplogRow.Header header = entry.header();
         return switch (header.kind()) {
             case NOOP -> false;
-            case COMMAND -> true;
+            case COMMAND -> scope.collections().test(header.namespace()) || !concernsOneCollection(header);
             case INSERT, UPDATE, DELETE -> scope.collections().test(header.namespace()) && changesScope(entry);
         };
+    }
+
+    private static boolean concernsOneCollection(OplogRow.Header header) {
+        return header.command().isPresent()
+                && SINGLE_COLLECTION_COMMANDS.contains(header.command().get().firstName());
     }
 
     private boolean changesScope(OplogRow entry) {

@@ -25,6 +25,7 @@ import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.ChangeOverlay;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.node.view.Snapshots;
 import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.GlobalIndexChanges;
 import io.ostraka.node.write.PrimaryState;
@@ -103,6 +104,7 @@ public final class Transaction {
     private final long startedNanos;
     private final long snapshotTime;
     private final long commitsUpTo;
+    private final SnapshotVerifier verifier;
     private final List<PreparedTransaction> undecided;
     private final ChangeList changes;
 
@@ -129,7 +131,7 @@ public final class Transaction {
     private Optional<RawDocument> relocated = Optional.empty();
 
     /** Starts a transaction. It takes over the unit, which collects its locks and changes until the commit. */
-    Transaction(WriteUnit unit, ReadPoint start, long startedNanos, Operation operation) {
+    Transaction(WriteUnit unit, Snapshots snapshots, ReadPoint start, long startedNanos, Operation operation) {
         this.unit = unit;
         id = TransactionId.of(operation);
         status = new Status(id.number(), startedNanos);
@@ -137,6 +139,7 @@ public final class Transaction {
         base = start.snapshot();
         snapshot = base.under(overlay, base.catalog());
         snapshotTime = start.time();
+        verifier = new SnapshotVerifier(snapshots, snapshotTime, unit.primary().firstTime());
         undecided = new ArrayList<>(start.snapshot().prepared());
         commitsUpTo = start.commitsUpTo();
         this.startedNanos = startedNanos;
@@ -260,6 +263,7 @@ public final class Transaction {
 
     /** Returns the snapshot once the prepared transactions within a scope are decided. */
     Snapshot viewOf(ReadScope scope, Operation operation) {
+        verifier.verify(scope);
         for (Iterator<PreparedTransaction> pending = undecided.iterator(); pending.hasNext(); ) {
             PreparedReads.resolve(snapshot, pending.next(), commitsUpTo, scope, operation)
                     .ifPresent(committed -> {
@@ -268,6 +272,10 @@ public final class Transaction {
                     });
         }
         return snapshot;
+    }
+
+    SnapshotVerifier verifier() {
+        return verifier;
     }
 
     Status status() {

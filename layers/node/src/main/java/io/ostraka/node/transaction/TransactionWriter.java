@@ -352,6 +352,10 @@ public final class TransactionWriter {
         // A prepared transaction that held one of these keys has been decided by now.
         try (UniqueCheck unique = new UniqueCheck(transaction.viewOf(ReadScope.NOTHING, operation), collection)) {
             unique.take(id, keys, before);
+        } catch (CommandException duplicate) {
+            // An acknowledged write may have freed the key.
+            transaction.verifier().verify(ReadScope.of(collection.namespace()::equals));
+            throw duplicate;
         }
         try (Snapshot now = snapshots.open()) {
             for (int i = 0; i < keys.size(); i++) {

@@ -106,6 +106,11 @@ public final class Transactions {
                 .map(transaction -> transaction.viewOf(scope, operation).borrowed());
     }
 
+    /** Throws SnapshotUnavailable if a statement's snapshot may lack the global index entry of an acknowledged insert. */
+    public void verifyEntries(Operation operation, ReadScope scope) {
+        of(operation).ifPresent(transaction -> transaction.verifier().verifyEntries(scope, operation));
+    }
+
     private synchronized Optional<Transaction.Status> latest(RawDocument lsid) {
         return Optional.ofNullable(latest.get(lsid));
     }
@@ -191,6 +196,7 @@ public final class Transactions {
     private RawDocument execute(Transaction transaction, Statement statement) {
         Operation operation = statement.operation();
         running.put(operation.id(), new Running(operation, transaction));
+        transaction.verifier().onStatement(operation);
         transaction.changes().setTransactionStep(ParticipantOptions.step(operation));
         if (ParticipantOptions.relocates(operation)) {
             transaction.reportAsTransaction();
@@ -238,8 +244,8 @@ public final class Transactions {
             throw ErrorCode.RESOURCE_EXHAUSTED.because(
                     "Cannot start a transaction: the limit of %d open transactions is reached", MAX_OPEN);
         }
-        Transaction transaction =
-                new Transaction(unit, statement.snapshot().get(), clock.nanos(), statement.operation());
+        Transaction transaction = new Transaction(
+                unit, units.snapshots(), statement.snapshot().get(), clock.nanos(), statement.operation());
         if (!register(transaction)) {
             transaction.moveTo(State.ABORTED);
             throw ErrorCode.INTERRUPTED_DUE_TO_REPL_STATE_CHANGE.because(

@@ -7,6 +7,7 @@ import io.ostraka.core.memory.MemoryPool;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.AppliedState;
+import io.ostraka.node.apply.ApplyTimes;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.apply.Progress;
 import io.ostraka.node.apply.StateMachine;
@@ -145,6 +146,10 @@ public final class Snapshots {
     /** Notifies the threads that wait for a time or for a change of the catalog. */
     public Progress progress() {
         return machine.progress();
+    }
+
+    public ApplyTimes applyTimes() {
+        return machine.applyTimes();
     }
 
     /** Whether nothing has been applied since a snapshot was opened. */

@@ -28,6 +28,7 @@ public final class PrimaryState {
     private final Map<Integer, AtomicLong> lastRecord = new ConcurrentHashMap<>();
     private final AtomicInteger lastIdent;
     private final int firstIdent;
+    private final long firstTime;
     private final WriteAttempts attempts;
     private final SessionCache sessions = new SessionCache();
     private final PartIndexCache partIndexes = new PartIndexCache();
@@ -43,7 +44,8 @@ public final class PrimaryState {
         try (Snapshot snapshot = snapshots.open()) {
             prepared = new PreparedLocks(locks, snapshot);
             firstIdent = prepared.highestIdent();
-            attempts = new WriteAttempts(snapshot.time());
+            firstTime = snapshot.time();
+            attempts = new WriteAttempts(firstTime);
             lastIdent = new AtomicInteger(firstIdent);
         }
     }
@@ -87,6 +89,11 @@ public final class PrimaryState {
     /** The highest ident when this member became primary. Anything created since has a higher one. */
     public int firstIdent() {
         return firstIdent;
+    }
+
+    /** A cluster time that covers the writes of all earlier primaries. */
+    public long firstTime() {
+        return firstTime;
     }
 
     public PartIndexCache partIndexes() {

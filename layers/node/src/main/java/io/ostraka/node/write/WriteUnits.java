@@ -80,6 +80,10 @@ public final class WriteUnits {
         return primaries.ifCreated();
     }
 
+    public Snapshots snapshots() {
+        return snapshots;
+    }
+
     public Catalog catalog() {
         return snapshots.catalog();
     }

@@ -78,7 +78,7 @@ final class ListWritesOnCluster extends DeclaredCommand<ListWritesRequest> {
         ListWritesRequest.Period period = new ListWritesRequest.Period(
                 asked.after(),
                 Collections.min(
-                        List.of(asked.through(), services.gather().times().nextAfterClient(operation))));
+                        List.of(asked.through(), services.gather().times().nextAfterAllWrites(operation))));
         rejectView(request, period.through(), operation);
         Map<ShardId, RawDocument> unfinished = unfinished(request, operation);
         List<ShardRequest> requests = unfinished.entrySet().stream()

@@ -56,10 +56,7 @@ final class SnapshotCatalogOnCluster extends DeclaredCommand<SnapshotCatalogRequ
     public RawDocument run(SnapshotCatalogRequest request, Operation operation) {
         ReadTimes times = services.gather().times();
         times.checkReadConcern(operation); // The members trust the time.
-        // Undo takes the time of a listing as the present.
-        boolean listing = request.collection().isEmpty() && request.uuid().isEmpty();
-        BsonTimestamp time = SnapshotTime.of(operation)
-                .orElseGet(() -> listing ? times.nextAfterAllWrites() : times.nextAfterClient(operation));
+        BsonTimestamp time = SnapshotTime.of(operation).orElseGet(() -> times.nextAfterAllWrites(operation));
         Reader reader = new Reader(services, request.database(), time, operation);
         if (request.uuid().isPresent()) {
             return new RawBuilder()

@@ -74,7 +74,11 @@ public record ClusterServices(
         ReadTimes times = new ReadTimes(time, clock, shards, threads);
         StaleRetry retry = new StaleRetry(cache, times);
         ScatterGather gather = new ScatterGather(
-                shards, threads, new RoutedTransactions(shards, threads, times::afterClient, clock, ids), times, clock);
+                shards,
+                threads,
+                new RoutedTransactions(shards, threads, times::startTransaction, clock, ids),
+                times,
+                clock);
         RouterContexts contexts = new RouterContexts(time, clock, random, spill);
         return new ClusterServices(
                 new ConflictQueue(),

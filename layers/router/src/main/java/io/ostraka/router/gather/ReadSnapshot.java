@@ -8,6 +8,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.plan.SnapshotSource;
 import java.util.HashSet;
@@ -23,7 +24,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReadSnapshot implements SnapshotSource {
     private enum Mode {
-        /** The read has a snapshot of its own, may be stale anyway, or has fallen back. */
+        /** The read has a snapshot of its own, may be stale anyway, or has fallen back as its client allows. */
         NONE,
         /** The snapshot has every write that was acknowledged before the read began. */
         PRIMARIES,
@@ -34,6 +35,7 @@ public final class ReadSnapshot implements SnapshotSource {
     private final ReadTimes times;
     private final Optional<BsonTimestamp> sessionTime;
     private final boolean allowsSecondaries;
+    private final boolean mayFallBack;
 
     /** The shards that have reported their time since the read began, and before its time was chosen. */
     private final Set<ShardId> reported = new HashSet<>();
@@ -57,6 +59,7 @@ public final class ReadSnapshot implements SnapshotSource {
         this.times = times;
         sessionTime = ReadTimes.sessionTime(operation);
         allowsSecondaries = !ReadTimes.readsPrimary(operation);
+        mayFallBack = ReadTimes.acceptsLess(operation);
         if (operation.isInTransaction() || SnapshotTime.of(operation).isPresent()) {
             mode = Mode.NONE;
         } else if (ReadTimes.prefersPrimary(operation)) {
@@ -120,23 +123,31 @@ public final class ReadSnapshot implements SnapshotSource {
                 time,
                 mode == Mode.PRIMARIES && !reported.contains(shard),
                 joins || mode == Mode.ANY_MEMBERS,
-                mode == Mode.ANY_MEMBERS);
+                mode == Mode.ANY_MEMBERS,
+                mayFallBack);
     }
 
-    /** Returns whether an attempt that failed can run again, at a later time or without a snapshot. */
+    /**
+     * Returns whether an attempt that failed can run again. It runs without a snapshot only if the client has asked for that, and
+     * otherwise this throws once no snapshot is left to try.
+     */
     boolean recover(CommandException error, Operation operation) {
         if (mode == Mode.NONE || contacted.isEmpty() || !RetryLabels.needsNewSnapshot(error.code())) {
             return false;
         }
         repeating = true;
         Optional<Obstacle> obstacle = Obstacle.of(error);
-        if (obstacle.isPresent()) {
-            fallBack(obstacle.get());
+        if (obstacle.isPresent() && (mayFallBack || hasWaitedEnough(operation))) {
+            giveUp(obstacle.get(), error);
+        } else if (obstacle.isPresent()) {
+            StaleRetry.pause(++repeats, operation);
         } else if (fixed) {
             // A shard that has to verify the time did not reply when the read began.
-            fallBack(error.code() == ErrorCode.SNAPSHOT_UNAVAILABLE ? Obstacle.NO_PRIMARY : Obstacle.EXPIRED_HISTORY);
-        } else if (repeats >= (error.code() == ErrorCode.SNAPSHOT_TOO_OLD ? 2 : StaleRetry.ATTEMPTS)) {
-            fallBack(Obstacle.EXPIRED_HISTORY);
+            giveUp(
+                    error.code() == ErrorCode.SNAPSHOT_UNAVAILABLE ? Obstacle.NO_PRIMARY : Obstacle.EXPIRED_HISTORY,
+                    error);
+        } else if (repeats >= (mayFallBack && error.code() == ErrorCode.SNAPSHOT_TOO_OLD ? 2 : StaleRetry.ATTEMPTS)) {
+            giveUp(Obstacle.EXPIRED_HISTORY, error);
         } else {
             times.counters().repeated();
             StaleRetry.pause(++repeats, operation);
@@ -145,7 +156,17 @@ public final class ReadSnapshot implements SnapshotSource {
         return true;
     }
 
-    private void fallBack(Obstacle obstacle) {
+    private static boolean hasWaitedEnough(Operation operation) {
+        return operation.deadline().clock().nanos() - operation.startedNanos() >= Timeouts.CLUSTER_TIME.nanos();
+    }
+
+    private void giveUp(Obstacle obstacle, CommandException error) {
+        if (!mayFallBack) {
+            ErrorCode code = Obstacle.of(error).isPresent() ? ErrorCode.EXCEEDED_TIME_LIMIT : error.code();
+            throw code.because(
+                    "Cannot read one snapshot of several shards. Retry, or use read concern 'available' to accept part of a transaction. Cause: %s",
+                    String.valueOf(error.getMessage()));
+        }
         times.counters().fellBack(obstacle);
         boolean stillCausal = obstacle == Obstacle.NO_PRIMARY && allowsSecondaries && sessionTime.isPresent();
         mode = stillCausal && mode == Mode.PRIMARIES && !fixed ? Mode.ANY_MEMBERS : Mode.NONE;

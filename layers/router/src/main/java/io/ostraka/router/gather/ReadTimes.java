@@ -15,17 +15,20 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.router.remote.Shards;
 import io.ostraka.router.remote.Threads;
+import io.ostraka.router.transaction.TransactionStart;
 import java.util.Collection;
 import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.stream.Stream;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -43,6 +46,9 @@ public final class ReadTimes {
 
     private static final long SILENT_SHARD_MILLIS = 3_000;
 
+    /** How long transactions ask the shards for their times, after one has failed the verification of its snapshot. */
+    private static final long DISTRUST_MILLIS = 30_000;
+
     private final ClusterTimeSource time;
     private final Clock clock;
 
@@ -51,6 +57,8 @@ public final class ReadTimes {
     private final SnapshotCounters counters = new SnapshotCounters();
     private final SharedCall<ShardId, Set<ShardId>> fetches = new SharedCall<>();
     private final Map<ShardId, Deadline> silent = new ConcurrentHashMap<>();
+
+    private volatile Optional<Deadline> distrusted = Optional.empty();
 
     public ReadTimes(ClusterTimeSource time, Clock clock, Shards shards, Threads threads) {
         this.shards = shards;
@@ -68,16 +76,54 @@ public final class ReadTimes {
         return next;
     }
 
-    /** Returns a new time that is also later than the client's writes through other routers. */
-    public BsonTimestamp nextAfterClient(Operation operation) {
+    /**
+     * Returns a new time that is later than every acknowledged write, whatever the clocks show. No shard can verify such a time later,
+     * so this waits for all of them, and throws the error of one that has no primary. A client that accepts stale data does not wait.
+     */
+    public BsonTimestamp nextAfterAllWrites(Operation operation) {
         var _ = afterClient(operation);
+        Set<ShardId> replied = fetchFromAllShards(operation);
+        if (!acceptsLess(operation)) {
+            for (ShardId shard : shards.known(operation)) {
+                if (!replied.contains(shard)) {
+                    awaitTimeOf(shard, operation);
+                }
+            }
+        }
         return next();
     }
 
-    /** Returns a new time that is later than the writes of every replica set that replies, even if a clock is ahead. */
-    public BsonTimestamp nextAfterAllWrites() {
-        fetchClusterTime();
-        return next();
+    private void awaitTimeOf(ShardId shard, Operation operation) {
+        try {
+            var _ = shards.get(shard, operation)
+                    .runOnPrimary("admin", PING, Map.of(), true, operation.task("ping", operation.deadline()));
+        } catch (CommandException error) {
+            operation.checkAlive();
+            if (error.code() != ErrorCode.SHARD_NOT_FOUND) {
+                throw error.code()
+                        .because(
+                                "A snapshot of the latest writes needs every shard, but '%s' did not reply. Retry, or specify atClusterTime. Cause: %s",
+                                shard, String.valueOf(error.getMessage()));
+            }
+        }
+    }
+
+    /**
+     * Chooses the start of a transaction. Usually the shards verify its snapshot, which costs no message. Once that has failed, a
+     * retry could fail for ever on documents that change often, so this router asks the shards for their times first.
+     */
+    TransactionStart startTransaction(Operation operation) {
+        Optional<Deadline> until = distrusted;
+        boolean covered = until.isPresent()
+                && !until.get().hasPassed()
+                && fetchFromAllShards(operation).containsAll(shards.known(operation));
+        return new TransactionStart(
+                afterClient(operation), covered ? OptionalLong.empty() : OptionalLong.of(operation.startedNanos()));
+    }
+
+    /** Records that a shard had acknowledged a write after the time of a transaction's snapshot. */
+    void distrustClock() {
+        distrusted = Optional.of(Deadline.in(clock, DISTRUST_MILLIS));
     }
 
     /**
@@ -198,6 +244,15 @@ public final class ReadTimes {
 
     public SnapshotCounters counters() {
         return counters;
+    }
+
+    /** Whether a client has asked for an answer that may be stale or incomplete, instead of a wait or an error. */
+    static boolean acceptsLess(Operation operation) {
+        RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+        RawCursor partial = operation.request().find("allowPartialResults");
+        return !readsPrimary(operation)
+                || new BsonString("available").equals(concern.get("level"))
+                || (partial != null && BsonBoolean.TRUE.equals(partial.value()));
     }
 
     static boolean prefersPrimary(Operation operation) {

@@ -22,6 +22,7 @@ import java.util.stream.IntStream;
 /** Sends one request to each shard, all at once, and waits for all answers. */
 public final class ScatterGather {
     private static final long PROMPT_REPLY_MILLIS = 10;
+    private static final int JOIN_ATTEMPTS = 3;
 
     private final Shards shards;
     private final Threads threads;
@@ -111,14 +112,23 @@ public final class ScatterGather {
             String database, List<ShardRequest> asked, ShardAdmission.Places places, Operation operation) {
         RoutedTransaction transaction = transactions.get(operation);
         transaction.chooseTime(asked.size(), times::next);
-        List<ShardRequest> statements = asked.stream()
-                .map(request -> new ShardRequest(
-                        request.shard(),
-                        transaction.statementFor(request.shard(), database, request.command()),
-                        request.sequences(),
-                        false))
-                .toList();
-        List<ShardAnswer> answers = send(database, statements, places, operation);
+        List<ShardRequest> statements = new ArrayList<>(asked.size());
+        for (ShardRequest request : asked) {
+            statements.add(statement(transaction, database, request, operation));
+        }
+        List<ShardAnswer> answers = new ArrayList<>(send(database, statements, places, operation));
+        for (int i = 0; i < answers.size(); i++) {
+            // A request that was slow in transit makes writes after the transaction's start look like earlier ones.
+            boolean joins = statements.get(i).command().find("startTransaction") != null;
+            for (int attempt = 1; joins && attempt < JOIN_ATTEMPTS && isUnverified(answers.get(i)); attempt++) {
+                transaction.rejoin(asked.get(i).shard());
+                ShardRequest again = statement(transaction, database, asked.get(i), operation);
+                answers.set(i, new ShardCall(shards, readRouting, database, again, operation).call());
+            }
+            if (isUnverified(answers.get(i))) {
+                times.distrustClock();
+            }
+        }
         for (int i = 0; i < answers.size(); i++) {
             switch (answers.get(i)) {
                 case ShardAnswer.Done done ->
@@ -129,6 +139,20 @@ public final class ScatterGather {
             }
         }
         return answers;
+    }
+
+    private static ShardRequest statement(
+            RoutedTransaction transaction, String database, ShardRequest request, Operation operation) {
+        long now = operation.deadline().clock().nanos();
+        return new ShardRequest(
+                request.shard(),
+                transaction.statementFor(request.shard(), database, request.command(), now),
+                request.sequences(),
+                false);
+    }
+
+    private static boolean isUnverified(ShardAnswer answer) {
+        return answer instanceof ShardAnswer.Failed failed && failed.error().code() == ErrorCode.SNAPSHOT_UNAVAILABLE;
     }
 
     /**

@@ -15,6 +15,7 @@ import io.ostraka.core.time.Timeouts;
 import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.function.Supplier;
@@ -40,6 +41,7 @@ public final class RoutedTransaction {
 
     private final TransactionId id;
     private final ParticipantOptions initial;
+    private final OptionalLong unverifiedNanos;
     private final Set<ShardId> participants = new LinkedHashSet<>();
     private final Set<ShardId> writers = new LinkedHashSet<>();
     private final WrittenCollections written = new WrittenCollections();
@@ -57,7 +59,8 @@ public final class RoutedTransaction {
     private volatile State state = State.OPEN;
     private volatile boolean endedOnShard;
 
-    RoutedTransaction(TransactionId id, ParticipantOptions options) {
+    RoutedTransaction(TransactionId id, ParticipantOptions options, OptionalLong unverifiedNanos) {
+        this.unverifiedNanos = unverifiedNanos;
         this.id = id;
         this.options = options;
         initial = options;
@@ -147,14 +150,18 @@ public final class RoutedTransaction {
     }
 
     /** Adds a shard as a participant, and returns the command as a statement for it. */
-    public synchronized RawDocument statementFor(ShardId shard, String database, RawDocument command) {
+    public synchronized RawDocument statementFor(ShardId shard, String database, RawDocument command, long nowNanos) {
         checkOpen();
         failure = failure.or(() -> written.conflict(database, command));
         if (failure.isPresent()) {
             throw failure.get();
         }
         RawBuilder statement = withoutSession(command);
-        options.addTo(id.addTo(statement), ++steps, isInternal() && !locksInParallel && writers.isEmpty(), relocates);
+        OptionalLong age = unverifiedNanos.isPresent()
+                ? OptionalLong.of(nowNanos - unverifiedNanos.getAsLong())
+                : OptionalLong.empty();
+        options.addTo(
+                id.addTo(statement), ++steps, isInternal() && !locksInParallel && writers.isEmpty(), relocates, age);
         if (participants.add(shard)) {
             statement.put("startTransaction", true);
         }
@@ -198,6 +205,11 @@ public final class RoutedTransaction {
         } else if (statement.find("startTransaction") != null) {
             participants.remove(shard);
         }
+    }
+
+    /** Lets the next statement start the transaction on a shard again, after its first one has failed there. */
+    public synchronized void rejoin(ShardId shard) {
+        participants.remove(shard);
     }
 
     /** The error after which the transaction cannot commit, even if the statement tolerated it. */

@@ -17,7 +17,7 @@ import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.function.Function;
+import java.util.OptionalLong;
 import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
@@ -43,13 +43,12 @@ public final class RoutedTransactions {
 
     private final RouterTransactionCounters counters = new RouterTransactionCounters();
     private final TransactionCommitter committer;
-    private final Function<Operation, BsonTimestamp> earliestSnapshot;
+    private final TransactionStart.Source starts;
     private final Ids ids;
 
-    public RoutedTransactions(
-            Shards shards, Threads threads, Function<Operation, BsonTimestamp> earliestSnapshot, Clock clock, Ids ids) {
+    public RoutedTransactions(Shards shards, Threads threads, TransactionStart.Source starts, Clock clock, Ids ids) {
         committer = new TransactionCommitter(shards, threads, counters, clock);
-        this.earliestSnapshot = earliestSnapshot;
+        this.starts = starts;
         this.ids = ids;
     }
 
@@ -62,20 +61,28 @@ public final class RoutedTransactions {
         if (operation.options().transaction() != Operation.InTransaction.STARTS) {
             return get(operation);
         }
-        RoutedTransaction transaction = new RoutedTransaction(TransactionId.of(operation), snapshotOptions(operation));
+        RoutedTransaction transaction = create(operation);
         register(transaction).ifPresent(replaced -> committer.abortImplicitly(replaced, "superseded"));
         counters.started();
         ConnectionPins.pin(operation.client().connection(), transaction);
         return transaction;
     }
 
-    private ParticipantOptions snapshotOptions(Operation operation) {
+    private RoutedTransaction create(Operation operation) {
+        TransactionId id = TransactionId.of(operation);
         RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
         if (concern.get("atClusterTime") instanceof BsonTimestamp at) {
-            return new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, at.getValue(), Optional.empty());
+            return new RoutedTransaction(
+                    id,
+                    new ParticipantOptions(ParticipantOptions.Snapshot.EXACT, at.getValue(), Optional.empty()),
+                    OptionalLong.empty());
         }
-        BsonTimestamp least = earliestSnapshot.apply(operation);
-        return new ParticipantOptions(ParticipantOptions.Snapshot.AT_LEAST, least.getValue(), Optional.empty());
+        TransactionStart start = starts.of(operation);
+        return new RoutedTransaction(
+                id,
+                new ParticipantOptions(
+                        ParticipantOptions.Snapshot.AT_LEAST, start.earliest().getValue(), Optional.empty()),
+                start.unverifiedNanos());
     }
 
     private synchronized Optional<RoutedTransaction> register(RoutedTransaction transaction) {
@@ -139,7 +146,8 @@ public final class RoutedTransactions {
                         0,
                         write.options().txnNumber().isPresent()
                                 ? Optional.of(TransactionId.of(write))
-                                : Optional.empty()));
+                                : Optional.empty()),
+                OptionalLong.empty());
         bySession.put(id.lsid(), transaction);
         return new InternalTransaction(
                 this,

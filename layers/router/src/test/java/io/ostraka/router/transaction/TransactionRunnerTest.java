@@ -21,6 +21,7 @@ import io.ostraka.router.transaction.TransactionRunner.Committed;
 import io.ostraka.router.transaction.TransactionRunner.Outcome;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.OptionalLong;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Function;
@@ -42,8 +43,12 @@ class TransactionRunnerTest {
             return future.isDone();
         }
     };
-    private final RoutedTransactions transactions =
-            new RoutedTransactions(null, new Threads(), _ -> new BsonTimestamp(), clock, new Ids(clock, new Random(1)));
+    private final RoutedTransactions transactions = new RoutedTransactions(
+            null,
+            new Threads(),
+            _ -> new TransactionStart(new BsonTimestamp(), OptionalLong.empty()),
+            clock,
+            new Ids(clock, new Random(1)));
     private final List<RoutedTransaction> attempts = new ArrayList<>();
     private final MemoryPool pool = new MemoryPool(100 * MB);
 

@@ -106,6 +106,16 @@ class SimulationTest {
     }
 
     @Test
+    @Tag("scaled")
+    void readsSeeAcknowledgedWritesAndWholeCommitsUnderWrongClocksAndStalls() throws IOException {
+        shards = 3;
+        run(Integer.getInteger("simulation.worlds", TestSize.of(1, 8, 200)), (world, seed, number) -> {
+            new RecentWrites(world, seed, "recent" + number).run();
+            lives.incrementAndGet();
+        });
+    }
+
+    @Test
     @Tag("long")
     void aSeedReplaysExactly() {
         runsPerWorld = SLOW_RUNS;

@@ -22,7 +22,9 @@ import io.ostraka.wire.server.ServerLimits;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
@@ -75,6 +77,7 @@ final class World implements AutoCloseable {
     private MemberProcess.Kind firstShardKind;
     private int clients;
     private final AtomicInteger ports = new AtomicInteger();
+    private final Map<Integer, Long> clockOffsets = new HashMap<>();
 
     World(
             Scheduler scheduler,
@@ -265,6 +268,20 @@ final class World implements AutoCloseable {
         return members.getFirst().address();
     }
 
+    /** Sets the wall clock of each process wrong by up to a limit, in either direction. */
+    void skewClocks(Random draw, Duration limit) {
+        for (int port = 1; port <= ports.get(); port++) {
+            clockOffsets.put(port, draw.nextLong(-limit.toMillis(), limit.toMillis() + 1));
+        }
+    }
+
+    /** Stalls the commits of a shard that begin within a period, each for as long as that period. */
+    void stallCommits(int shard, Duration period) {
+        groups.get(1 + shard).slowWrites(period);
+        scheduler.pause(period.toNanos());
+        groups.get(1 + shard).slowWrites(Duration.ZERO);
+    }
+
     /** Delays every commit on the config servers. */
     void slowConfigWrites(Duration delay) {
         groups.getFirst().slowWrites(delay);
@@ -325,7 +342,7 @@ final class World implements AutoCloseable {
                 List.of(),
                 new BsonDocument(),
                 StartParameters.DEFAULT,
-                scheduler,
+                new SkewedClock(scheduler, () -> clockOffsets.getOrDefault(port, 0L)),
                 ids);
     }
 

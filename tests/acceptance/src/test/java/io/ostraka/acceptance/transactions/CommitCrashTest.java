@@ -3,6 +3,7 @@ package io.ostraka.acceptance.transactions;
 import static io.ostraka.acceptance.support.Templates.format;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.ReadConcern;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
@@ -284,10 +285,12 @@ class CommitCrashTest {
         }
     }
 
-    /** A read of the other shards waits briefly for the undecided transaction, and then answers without it. */
+    /** A read of the other shards that accepts less waits briefly for the undecided transaction, and then answers without it. */
     private void readWithoutTheCoordinator(ThreeShards data, int id) {
         long before = fallbacks();
-        assertThat(data.things().countDocuments(Filters.and(Filters.gte("k", 10), Filters.eq("round", id))))
+        assertThat(data.things()
+                        .withReadConcern(ReadConcern.AVAILABLE)
+                        .countDocuments(Filters.and(Filters.gte("k", 10), Filters.eq("round", id))))
                 .isZero();
         assertThat(fallbacks()).isEqualTo(before + 1);
     }

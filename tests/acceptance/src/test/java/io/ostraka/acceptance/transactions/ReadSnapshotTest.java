@@ -1,13 +1,13 @@
 package io.ostraka.acceptance.transactions;
 
 import static com.mongodb.client.model.Filters.eq;
-import static com.mongodb.client.model.Filters.gte;
 import static com.mongodb.client.model.Filters.lt;
 import static com.mongodb.client.model.Updates.inc;
 import static com.mongodb.client.model.Updates.set;
 import static io.ostraka.acceptance.transactions.ThreeShards.document;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.mongodb.ReadConcern;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoCollection;
@@ -16,11 +16,13 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.TestSize;
 import io.ostraka.acceptance.undo.History;
+import io.ostraka.core.error.ErrorCode;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.Random;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.TimeUnit;
 import java.util.stream.IntStream;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterAll;
@@ -153,7 +155,7 @@ class ReadSnapshotTest {
     }
 
     @Test
-    void aJoinReadsCurrentDataOnceTheHistoryIsGone(@TempDir Path directory) {
+    void aJoinThatOutlastsTheHistoryFailsUnlessItsClientAcceptsCurrentData(@TempDir Path directory) {
         try (SkewedCluster own = new SkewedCluster(directory)) {
             ThreeShards expiring = ThreeShards.create(own.client("router1"));
             MongoCollection<Document> ids = expiring.database().getCollection("ids");
@@ -161,11 +163,18 @@ class ReadSnapshotTest {
                     .mapToObj(id -> new Document("_id", id))
                     .toList());
             try (ClientSession session = own.client("router1").startSession();
-                    MongoCursor<Document> cursor =
-                            ids.aggregate(joinOfEach()).batchSize(1).cursor()) {
+                    MongoCursor<Document> strict =
+                            ids.aggregate(joinOfEach()).batchSize(1).cursor();
+                    MongoCursor<Document> available = ids.withReadConcern(ReadConcern.AVAILABLE)
+                            .aggregate(joinOfEach())
+                            .batchSize(1)
+                            .cursor()) {
                 expiring.things().updateMany(session, new Document(), inc("n", 1));
                 History.expire(own.memberUri("shard2"), session.getOperationTime());
-                assertThat(cursor)
+
+                ThreeShards.failsWith(
+                        ErrorCode.SNAPSHOT_TOO_OLD.number(), false, () -> strict.forEachRemaining(_ -> {}));
+                assertThat(available)
                         .toIterable()
                         .hasSize(30)
                         .last()
@@ -177,7 +186,7 @@ class ReadSnapshotTest {
     }
 
     @Test
-    void aReadFallsBackWhileACoordinatorWithholdsItsDecision() {
+    void aReadWaitsForAWithheldDecisionUnlessItsClientAcceptsLess() {
         long before = fallbacks().getLong("preparedTransaction");
         failDecisions("alwaysOn");
         try (ClientSession session = cluster.client("router0").startSession()) {
@@ -185,24 +194,39 @@ class ReadSnapshotTest {
             data.increment(session, 1, 21);
             CompletableFuture<Void> commit =
                     CompletableFuture.runAsync(session::commitTransaction, Thread::startVirtualThread);
+            CompletableFuture<Document> waiting;
             try {
                 Awaiting.await(() -> things.find(eq("k", 1)).first().getInteger("n") == 1);
                 assertThat(slow.countDocuments(lt("_id", 20))).isEqualTo(20);
-                assertThat(fallbacks()).containsEntry("preparedTransaction", before);
+                waiting =
+                        CompletableFuture.supplyAsync(() -> slow.aggregate(SUM).first(), Thread::startVirtualThread);
 
-                assertThat(slow.countDocuments(gte("n", 0))).isEqualTo(30);
-                assertThat(slow.countDocuments(gte("n", 0))).isEqualTo(30);
-                assertThat(fallbacks()).containsEntry("preparedTransaction", before + 2);
+                assertThat(slow.withReadConcern(ReadConcern.AVAILABLE)
+                                .aggregate(SUM)
+                                .first())
+                        .containsEntry("n", 1);
+                assertThat(sum(slow.find().partial(true))).isOne();
+                assertThat(sum(slow.withReadPreference(ReadPreference.primaryPreferred())
+                                .find()))
+                        .isOne();
+                assertThat(fallbacks()).containsEntry("preparedTransaction", before + 3);
+                ThreeShards.failsWith(
+                        ErrorCode.MAX_TIME_MS_EXPIRED.number(),
+                        false,
+                        () -> slow.aggregate(SUM)
+                                .maxTime(200, TimeUnit.MILLISECONDS)
+                                .first());
+                assertThat(waiting).isNotDone();
             } finally {
                 failDecisions("off");
             }
+            assertThat(waiting.join()).containsEntry("n", 2);
             commit.exceptionally(_ -> {
                         session.commitTransaction();
                         return null;
                     })
                     .join();
         }
-        assertThat(slow.aggregate(SUM).first()).containsEntry("n", 2);
     }
 
     private MongoCollection<Document> manyIds() {

@@ -68,6 +68,16 @@ final class SkewedCluster implements AutoCloseable {
         return clients.get(name);
     }
 
+    /** Replaces the second router by one that remembers nothing, and returns its client. */
+    MongoClient replaceSecondRouter() {
+        clients.get("router1").close();
+        routers.getLast().close();
+        routers.set(
+                1, RouterProcess.start(settings("router1"), members.getFirst().connectionString()));
+        clients.put("router1", ClusterByHand.direct(routers.getLast().address()));
+        return client("router1");
+    }
+
     String routerUri(int router) {
         return "mongodb://" + routers.get(router).address();
     }

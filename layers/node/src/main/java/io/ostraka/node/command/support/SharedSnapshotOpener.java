@@ -28,7 +28,7 @@ final class SharedSnapshotOpener {
     private final Snapshots snapshots;
     private final WriteUnits units;
 
-    /** When reads stop waiting for each prepared transaction, counted from the first read that needed it. */
+    /** When reads that may fall back stop waiting for each prepared transaction, counted from the first read that needed it. */
     private final Map<TransactionId, Deadline> preparedDeadlines = new ConcurrentHashMap<>();
 
     SharedSnapshotOpener(Snapshots snapshots, WriteUnits units) {
@@ -49,7 +49,11 @@ final class SharedSnapshotOpener {
         for (PendingProposal proposal : pending) {
             if (request.repeatable() || decides(proposal, scope)) {
                 long waited = operation.deadline().clock().nanos() - proposal.startNanos();
-                if (!operation.waitFor(proposal.ended(), Timeouts.SHARED_SNAPSHOT.nanos() - waited)) {
+                if (!operation.waitFor(
+                        proposal.ended(),
+                        request.mayFallBack()
+                                ? Timeouts.SHARED_SNAPSHOT.nanos() - waited
+                                : Timeouts.CLUSTER_TIME.nanos())) {
                     throw Obstacle.NO_PRIMARY.toError();
                 }
                 proposal.checkLeadership();
@@ -73,7 +77,11 @@ final class SharedSnapshotOpener {
      */
     Snapshot open(SharedSnapshot request, long arrival, ReadScope scope, Operation operation) {
         long time = request.time().getValue();
-        awaitPrepared(time, scope, operation);
+        if (request.mayFallBack()) {
+            awaitPreparedBriefly(time, scope, operation);
+        } else {
+            PreparedReads.await(snapshots, time, scope, operation);
+        }
         boolean uncertain = request.verify() && Long.compareUnsigned(arrival, time) > 0;
         Snapshot latest = snapshots.open();
         OptionalLong changed;
@@ -104,7 +112,7 @@ final class SharedSnapshotOpener {
                         () -> ErrorCode.SNAPSHOT_TOO_OLD.because("The snapshot's time is before this shard's history"));
     }
 
-    private void awaitPrepared(long time, ReadScope scope, Operation operation) {
+    private void awaitPreparedBriefly(long time, ReadScope scope, Operation operation) {
         for (PreparedTransaction transaction : PreparedReads.needed(snapshots, time, scope)) {
             preparedDeadlines
                     .keySet()

@@ -111,6 +111,9 @@ public final class SnapshotOpener {
 
     /** Opens a snapshot for a command that reads the documents of a scope. */
     public Opened open(Operation operation, Namespace namespace, ReadScope scope) {
+        if (operation.isInTransaction() && GlobalIndex.holdsEntries(namespace)) {
+            parts.transactions().verifyEntries(operation, scope);
+        }
         Opened opened = openPermitted(operation, namespace, scope);
         if (opened.collection().isEmpty() && GlobalIndex.holdsEntries(namespace) && isRoutedAsTracked(operation)) {
             // An empty reply would hide documents on other shards. After an error, the router broadcasts its query.
