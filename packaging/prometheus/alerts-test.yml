@@ -25,7 +25,7 @@ tests:
       - {series: 'ostraka_memory_budget_waiting_operations', values: 0+0x30 2+0x30}
       - {series: 'ostraka_raft_disk_wait_seconds{directory="/data/db"}', values: 0+0x30 60+60x30}
       - {series: 'ostraka_disk_used_bytes', values: 50+0x30 95+0x30}
-      - {series: 'ostraka_disk_size_bytes', values: 100+0x61}
+      - {series: 'ostraka_disk_available_bytes', values: 50+0x30 5+0x30}
     promql_expr_test:
       - {expr: ALERTS, eval_time: 30m, exp_samples: []}
       - {expr: 'count(ALERTS{alertstate="firing"})', eval_time: 60m, exp_samples: [{labels: "{}", value: 18}]}

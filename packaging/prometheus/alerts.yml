@@ -83,7 +83,7 @@ groups:
         labels: {severity: critical}
         annotations: {summary: "The disk of {{ $labels.directory }} on {{ $labels.process }} has stalled"}
       - alert: OstrakaDiskAlmostFull
-        expr: ostraka_disk_used_bytes / ostraka_disk_size_bytes > 0.9
+        expr: ostraka_disk_used_bytes / (ostraka_disk_used_bytes + ostraka_disk_available_bytes) > 0.9
         for: 5m
         labels: {severity: critical}
         annotations: {summary: "The disk of {{ $labels.process }} is over 90% full"}

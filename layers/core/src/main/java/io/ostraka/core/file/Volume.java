@@ -7,16 +7,18 @@ import java.nio.file.Path;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * The size of a file system. Only space that this process can write is free: blocks that are reserved for the superuser
- * count as used.
+ * The size of a file system, as {@code df} shows it. Blocks that are reserved for the superuser are neither used nor free.
+ *
+ * @param freeBytes the space that this process can write
  */
 @NullMarked
-public record Volume(long totalBytes, long freeBytes) {
+public record Volume(long totalBytes, long usedBytes, long freeBytes) {
     /** Measures the volume of an existing directory. */
     public static Volume of(Path directory) {
         // A FileStore would need a free file descriptor to find the mount point.
         File file = directory.toFile();
-        return new Volume(file.getTotalSpace(), freeBytes(directory));
+        long total = file.getTotalSpace();
+        return new Volume(total, total - file.getFreeSpace(), freeBytes(directory));
     }
 
     /** Returns the writable space on the volume of an existing directory. */
@@ -31,9 +33,5 @@ public record Volume(long totalBytes, long freeBytes) {
         } catch (IOException unknown) {
             return false; // Some containers hide their mount points.
         }
-    }
-
-    public long usedBytes() {
-        return totalBytes - freeBytes;
     }
 }

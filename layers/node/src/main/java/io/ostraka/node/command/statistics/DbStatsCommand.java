@@ -126,7 +126,8 @@ public final class DbStatsCommand extends DeclaredCommand<DbStatsCommand.Request
             FREE.forEach(name -> reply.put(name, new BsonDouble(0)));
         }
         Volume disk = diskUsage.get();
-        reply.put("fsUsedSize", new BsonDouble(disk.usedBytes() / scale))
+        // Tools take the difference of these two for the writable space, so reserved blocks count as used.
+        reply.put("fsUsedSize", new BsonDouble((disk.totalBytes() - disk.freeBytes()) / scale))
                 .put("fsTotalSize", new BsonDouble(disk.totalBytes() / scale));
         counted.ifPresent(counts -> reply.put("counted", counts));
         return reply.build();
