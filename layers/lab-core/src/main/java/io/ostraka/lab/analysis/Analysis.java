@@ -51,6 +51,9 @@ public record Analysis(
     /** Each evaluation holds the keys of the whole sample, so memory limits how many run at once. */
     public static final int MAX_PARALLEL = 4;
 
+    /** Two samples of the same data can differ by this share of a score. */
+    private static final double LEVEL_SHARE = 0.05;
+
     /** More than hashing costs, so that a doubtful ranged key wins only if queries need its order. */
     private static final double UNCONFIRMED_PENALTY = 0.08;
 
@@ -179,6 +182,13 @@ public record Analysis(
                 .sorted(Comparator.comparingDouble(Candidate::score).reversed())
                 .toList();
         return new Analysis(data, scenario, ranked, blocked, rejected, requested, warnings, doubts, notes);
+    }
+
+    /** Whether a key is so close behind the best one that another sample could rank it first. */
+    public boolean isLevelWithBest(Candidate candidate) {
+        Candidate best = candidates.getFirst();
+        return !candidate.key().equals(best.key())
+                && best.score() - candidate.score() < Math.max(1, LEVEL_SHARE * best.score());
     }
 
     /** Returns the sample in the order that a candidate was rated by. */

@@ -32,6 +32,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class Advice {
     private static final int MAX_COSTS = 4;
+    private static final int MAX_LEVEL_KEYS = 3;
     private static final double MIN_LISTED_SHARE = 0.01;
 
     static final String DECLARE_INDEXES =
@@ -80,6 +81,7 @@ final class Advice {
                 + percent(measures.growth().latestInsertShare()) + " in the latest), where "
                 + percent(1.0 / analysis.scenario().shards()) + " would be even."
                 + (measures.values().jumboValues() == 0 ? " The sample shows no jumbo chunks." : ""));
+        levelKeys(analysis).ifPresent(sentences::add);
         if (analysis.data().collection().leavesGroupFor(best.key())) {
             sentences.add(costOfLeavingGroup(analysis.data().collection()));
         }
@@ -102,8 +104,31 @@ final class Advice {
         new ShellCommands(analysis, best)
                 .newIndex()
                 .ifPresent(index -> sentences.add("The key needs the new index " + index + ". " + DECLARE_INDEXES));
-        alternatives(analysis).forEach(other -> sentences.add(comparison(best, other)));
+        for (Candidate other : alternatives(analysis)) {
+            if (!analysis.isLevelWithBest(other)) {
+                sentences.add(comparison(best, other));
+            }
+        }
         return Collections.unmodifiableList(sentences);
+    }
+
+    private static Optional<String> levelKeys(Analysis analysis) {
+        List<Candidate> level = new ArrayList<>();
+        boolean current = false;
+        for (Candidate other : analysis.candidates()) {
+            if (analysis.isLevelWithBest(other)) {
+                level.add(other);
+                current |= analysis.data().collection().isShardedBy(other.key());
+            }
+        }
+        if (level.isEmpty()) {
+            return Optional.empty();
+        }
+        String names = level.stream().limit(MAX_LEVEL_KEYS).map(Candidate::name).collect(Collectors.joining(", "));
+        return Optional.of("It is level with " + names
+                + (level.size() > MAX_LEVEL_KEYS ? " and " + (level.size() - MAX_LEVEL_KEYS) + " more" : "")
+                + ": the scores are so close that another sample can change their order."
+                + (current ? " The current key is among them, so a change gains little." : ""));
     }
 
     /** Selects the keys that the explanation compares with the best one. */
@@ -160,9 +185,6 @@ final class Advice {
     }
 
     private static String comparison(Candidate best, Candidate other) {
-        if (best.score() - other.score() < 1) {
-            return other.name() + " is about as good.";
-        }
         Map<String, Double> baseline =
                 best.costs().stream().collect(Collectors.toMap(Candidate.Cost::name, Candidate.Cost::penalty));
         Candidate.Cost decisive = Collections.max(

@@ -77,6 +77,7 @@ public final class JsonReport {
         Document json = new Document("key", candidate.key().pattern())
                 .append("current", analysis.data().collection().isShardedBy(candidate.key()))
                 .append("score", round(candidate.score()))
+                .append("levelWithBest", analysis.isLevelWithBest(candidate))
                 .append(
                         "problems",
                         candidate.problems().stream().map(Candidate.Cost::name).toList())

@@ -101,6 +101,10 @@ public final class KeyRemedies {
         return new Remedy(
                 "The shard key report ranks "
                         + candidates.getFirst().getDocument("key").toJson() + " first"
+                        + (candidates.size() > 1 && Replies.flag(candidates.get(1), "levelWithBest")
+                                ? ", level with "
+                                        + candidates.get(1).getDocument("key").toJson()
+                                : "")
                         + (queries == 0
                                 ? ", but it saw no queries: run " + evidence + " before you change the key."
                                 : ", on " + queries + " sampled queries."),
