@@ -43,6 +43,9 @@ public final class Health {
         /** The field that lists the affected collections. A cause without it can affect all. */
         public static final String NAMESPACES = "namespaces";
 
+        /** The field that lists the hashes of the responsible query shapes. */
+        public static final String SHAPES = "queryShapeHashes";
+
         public Cause(String title, String detail, String command, String revert) {
             this(title, detail, command, revert, new BsonDocument());
         }
@@ -51,6 +54,11 @@ public final class Health {
             return with(
                     NAMESPACES,
                     new BsonArray(namespaces.stream().map(BsonString::new).toList()));
+        }
+
+        public Cause ofShapes(List<String> hashes) {
+            return with(
+                    SHAPES, new BsonArray(hashes.stream().map(BsonString::new).toList()));
         }
 
         public Cause with(String field, BsonValue value) {

@@ -307,7 +307,13 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
                     .clientOperation()
                     .ifPresent(operation -> IndexableQuery.of(query)
                             .ifPresent(indexable -> snapshot.wasteful()
-                                    .record(collection, indexable, operation, examined, counters.returned())));
+                                    .record(
+                                            collection,
+                                            indexable,
+                                            operation,
+                                            context.interruption().shapeHash(),
+                                            examined,
+                                            counters.returned())));
         }
     }
 

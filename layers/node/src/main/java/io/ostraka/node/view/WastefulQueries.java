@@ -8,14 +8,20 @@ import java.time.Duration;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.HashMap;
+import java.util.LinkedHashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
+import java.util.SequencedSet;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
 /** Counts the shapes of recent queries that examined far more than they returned. Thread-safe. */
 @NullMarked
 public final class WastefulQueries {
+    /** The number of request shapes that are remembered for each index. */
+    public static final int MAX_HASHES = 20;
+
     private static final int MAX_SHAPES = 100;
 
     /** An index examines a key and a document for each result, so it can save nine tenths only beyond this ratio. */
@@ -36,6 +42,7 @@ public final class WastefulQueries {
     public record Example(Shape shape, Namespace namespace, IndexableQuery query, long examined, long returned) {}
 
     private static final class Counts {
+        final SequencedSet<String> hashes = new LinkedHashSet<>();
         Example latest;
         long lastOperation;
         double queries;
@@ -62,27 +69,43 @@ public final class WastefulQueries {
                 .toList();
     }
 
-    void record(ReadableCollection collection, IndexableQuery query, long operation, long examined, long returned) {
+    void record(
+            ReadableCollection collection,
+            IndexableQuery query,
+            long operation,
+            Optional<String> hash,
+            long examined,
+            long returned) {
         Shape shape = new Shape(
                 collection.ident(),
                 indexesOf(collection),
                 query.keyPatterns().getFirst().toJson(),
                 query.collation());
-        add(new Example(shape, collection.namespace(), query, examined, returned), operation);
+        add(new Example(shape, collection.namespace(), query, examined, returned), operation, hash);
     }
 
-    private synchronized void add(Example example, long operation) {
+    private synchronized void add(Example example, long operation, Optional<String> hash) {
         if (shapes.size() >= MAX_SHAPES && !shapes.containsKey(example.shape())) {
             shapes.values()
                     .remove(Collections.min(shapes.values(), Comparator.comparingDouble(counts -> counts.examined)));
         }
         Counts counts = shapes.computeIfAbsent(example.shape(), _ -> new Counts(example));
         counts.latest = example;
+        hash.ifPresent(counts.hashes::addFirst);
+        if (counts.hashes.size() > MAX_HASHES) {
+            counts.hashes.removeLast();
+        }
         // A join repeats its query for each document, but is only one report.
         counts.queries += counts.lastOperation == operation ? 0 : 1;
         counts.lastOperation = operation;
         counts.examined += example.examined();
         counts.idle = Duration.ZERO;
+    }
+
+    /** Returns the hashes of the requests that have lately run a shape, latest first. */
+    public synchronized List<String> requestHashes(Shape shape) {
+        Counts counts = shapes.get(shape);
+        return counts == null ? List.of() : List.copyOf(counts.hashes);
     }
 
     /** Lets time pass, and returns the frequent shapes, costliest first. */

@@ -9,6 +9,7 @@ import io.ostraka.query.plan.FindQuery;
 import io.ostraka.query.plan.IndexableQuery;
 import java.nio.file.Path;
 import java.time.Duration;
+import java.util.Optional;
 import java.util.stream.IntStream;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -23,12 +24,13 @@ class WastefulQueriesTest {
                     .orElseThrow();
             WastefulQueries queries = new WastefulQueries();
 
-            IntStream.range(0, 100).forEach(_ -> queries.record(collection, query, 1, 20_000, 1));
+            IntStream.range(0, 100).forEach(_ -> queries.record(collection, query, 1, Optional.empty(), 20_000, 1));
             assertThat(queries.frequentAfter(Duration.ofSeconds(2)))
                     .as("one join")
                     .isEmpty();
 
-            IntStream.range(2, 7).forEach(operation -> queries.record(collection, query, operation, 20_000, 1));
+            IntStream.range(2, 7)
+                    .forEach(operation -> queries.record(collection, query, operation, Optional.empty(), 20_000, 1));
             assertThat(queries.frequentAfter(Duration.ofSeconds(2))).hasSize(1);
             assertThat(queries.frequentAfter(Duration.ofMinutes(1))).isEmpty();
         }

@@ -126,6 +126,11 @@ public record RunContext(
             return OptionalLong.empty();
         }
 
+        /** The hash of the shape of the client's request, if this is one. */
+        default Optional<String> shapeHash() {
+            return Optional.empty();
+        }
+
         /** The roles of the user whose operation this is. Background work has none. */
         default BsonArray userRoles() {
             return new BsonArray();

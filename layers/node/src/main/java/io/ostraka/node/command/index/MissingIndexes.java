@@ -17,13 +17,11 @@ import io.ostraka.query.index.IndexDefinition;
 import io.ostraka.query.run.RunContext;
 import java.time.Duration;
 import java.util.Comparator;
-import java.util.HashMap;
+import java.util.LinkedHashMap;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
+import java.util.SequencedMap;
 import java.util.function.Function;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -44,12 +42,33 @@ public final class MissingIndexes implements Health.Diagnosis {
     /** Trials pause for this many times as long as the last one took, which limits them to 5% of a core and of its reads. */
     private static final int PAUSE_FACTOR = 19;
 
-    private record Verdict(WastefulQueries.Example example, Optional<Health.Cause> cause, long update) {}
+    /** Advice outlasts its queries by this many updates, which is as long as routers list their cost. */
+    private static final int KEPT_UPDATES = 300;
+
+    /**
+     * @param update the one that ran the trial
+     * @param lastFrequent the last update that found the shape frequent
+     * @param hashes of the requests that have run the shape, latest first
+     */
+    private record Verdict(
+            WastefulQueries.Example example,
+            Optional<Health.Cause> cause,
+            long update,
+            long lastFrequent,
+            List<String> hashes) {
+        Verdict seenIn(long now, List<String> latestHashes) {
+            List<String> all = Stream.concat(latestHashes.stream(), hashes.stream())
+                    .distinct()
+                    .limit(WastefulQueries.MAX_HASHES)
+                    .toList();
+            return new Verdict(example, cause, update, now, all);
+        }
+    }
 
     private final Snapshots snapshots;
     private final Function<RunContext.Interruption, RunContext> contexts;
     private final ProcessPlace place;
-    private final Map<WastefulQueries.Shape, Verdict> verdicts = new HashMap<>();
+    private final SequencedMap<WastefulQueries.Shape, Verdict> verdicts = new LinkedHashMap<>();
     private volatile List<Verdict> current = List.of();
     private volatile boolean enabled = true;
     private long updates;
@@ -72,9 +91,9 @@ public final class MissingIndexes implements Health.Diagnosis {
         List<WastefulQueries.Example> frequent = snapshots.wasteful().frequentAfter(INTERVAL).stream()
                 .filter(example -> enabled && isCurrent(example))
                 .toList();
-        Set<WastefulQueries.Shape> shapes =
-                frequent.stream().map(WastefulQueries.Example::shape).collect(Collectors.toSet());
-        verdicts.keySet().removeIf(shape -> !shapes.contains(shape) && age(shape) > RETRIAL_UPDATES);
+        verdicts.values()
+                .removeIf(verdict ->
+                        !enabled || !isCurrent(verdict.example()) || updates - verdict.lastFrequent() > KEPT_UPDATES);
         pauseNanos -= INTERVAL.toNanos();
         if (pauseNanos <= 0) {
             frequent.stream()
@@ -82,9 +101,16 @@ public final class MissingIndexes implements Health.Diagnosis {
                     .max(Comparator.comparingLong(example -> age(example.shape())))
                     .ifPresent(example -> tryIndexes(example, operation));
         }
-        current = frequent.stream()
-                .flatMap(example -> Stream.ofNullable(verdicts.get(example.shape())))
-                .toList();
+        // The frequent shapes come first, in the order of their cost.
+        for (WastefulQueries.Example example : frequent.reversed()) {
+            Verdict verdict = verdicts.get(example.shape());
+            if (verdict != null) {
+                verdicts.putFirst(
+                        example.shape(),
+                        verdict.seenIn(updates, snapshots.wasteful().requestHashes(example.shape())));
+            }
+        }
+        current = List.copyOf(verdicts.values());
     }
 
     /** Returns the updates since a shape's trial. One that has had none is the oldest. */
@@ -97,7 +123,10 @@ public final class MissingIndexes implements Health.Diagnosis {
         Clock clock = operation.deadline().clock();
         long start = clock.nanos();
         Optional<Health.Cause> cause = Advisory.INDEX_ADVICE.get(() -> advise(example, operation), Optional.empty());
-        verdicts.put(example.shape(), new Verdict(example, cause, updates));
+        Verdict former = verdicts.get(example.shape());
+        verdicts.put(
+                example.shape(),
+                new Verdict(example, cause, updates, updates, former == null ? List.of() : former.hashes()));
         pauseNanos = PAUSE_FACTOR * (clock.nanos() - start);
         operation.checkAlive();
     }
@@ -173,7 +202,7 @@ public final class MissingIndexes implements Health.Diagnosis {
     public List<Health.Cause> causes() {
         return current.stream()
                 .filter(verdict -> isCurrent(verdict.example()))
-                .flatMap(verdict -> verdict.cause().stream())
+                .flatMap(verdict -> verdict.cause().map(cause -> cause.ofShapes(verdict.hashes())).stream())
                 .limit(MAX_CAUSES)
                 .toList();
     }

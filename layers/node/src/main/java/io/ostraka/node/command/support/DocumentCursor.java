@@ -7,6 +7,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.QueryTime;
+import io.ostraka.core.operation.RequestShape;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
@@ -42,6 +43,11 @@ public final class DocumentCursor implements OpenCursor {
                     current.client().ofCluster() ? current.request().find("$ostraka") : null;
             RawCursor onRouter = envelope == null ? null : envelope.document().find(ClusterProtocol.OPERATION_ID);
             return OptionalLong.of(onRouter == null ? openerId : -onRouter.int64());
+        }
+
+        @Override
+        public Optional<String> shapeHash() {
+            return operation.examined().shape().map(RequestShape::hash);
         }
 
         @Override

@@ -3,6 +3,7 @@ package io.ostraka.node.command.index;
 import static io.ostraka.node.member.TestMember.USERS;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.command.admin.Health;
 import io.ostraka.command.diagnosis.ProcessPlace;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.ManualClock;
@@ -20,6 +21,7 @@ import java.util.OptionalLong;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.stream.IntStream;
+import org.bson.BsonArray;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Test;
@@ -64,6 +66,11 @@ class MissingIndexesTest {
             public OptionalLong clientOperation() {
                 return OptionalLong.of(operations.incrementAndGet());
             }
+
+            @Override
+            public Optional<String> shapeHash() {
+                return Optional.of(filter);
+            }
         });
         try (Snapshot snapshot = fixture.member().snapshot();
                 Execution execution = Selection.of(
@@ -94,5 +101,22 @@ class MissingIndexesTest {
         assertThat(trials).hasValue(1);
         update(1);
         assertThat(advice.causes()).hasSize(2);
+    }
+
+    @Test
+    void adviceNamesOnlyTheWastefulShapesAndOutlastsThemByTenMinutes() {
+        for (int i = 0; i < 20; i++) {
+            find("{a: 1}");
+        }
+        update(1);
+        int perMinute = (int) Duration.ofMinutes(1).dividedBy(MissingIndexes.INTERVAL);
+
+        update(9 * perMinute);
+        assertThat(advice.causes())
+                .map(cause -> cause.subject().get(Health.Cause.SHAPES))
+                .containsExactly(BsonArray.parse("['{a: 1}']"));
+
+        update(3 * perMinute);
+        assertThat(advice.causes()).isEmpty();
     }
 }
