@@ -87,24 +87,18 @@ public final class HostListing {
         HostReport report = host.report();
         List<ManagedSet> held = state.setsOn(row);
         if (!host.isUp() && host.isActive()) {
-            problem(
-                    "hostAway",
-                    "Host " + row.address() + " is away",
-                    held.isEmpty()
-                            ? "It has no members any more. Start it, or remove it."
-                            : state.isMassOutage()
-                                    ? "No member is rebuilt while over a third of the hosts are away. Start them, or remove those that are lost."
-                                    : "Its members are rebuilt on other hosts after "
-                                            + state.replaceAfterMillis() / 1_000
-                                            + " seconds, if there are enough hosts. Start it, or remove it if it is lost.",
-                    "db.adminCommand(" + new Document("removeHost", row.address()).toJson() + ")");
+            reportAway(row, held);
         }
         if (!host.isActive() && !blockers(row).isEmpty()) {
             problem(
                     "hostRemovalBlocked",
                     "The removal of " + row.address() + " is blocked",
-                    String.join(" ", blockers(row)),
-                    ADD_HOST);
+                    String.join(" ", blockers(row))
+                            + " The removal continues once nothing blocks it. The command cancels it.",
+                    "db.adminCommand("
+                            + new Document("removeHost", row.address())
+                                    .append("cancel", true)
+                                    .toJson() + ")");
         }
         if (host.isUp() && !host.hasRoomFor(0)) {
             problem(
@@ -148,6 +142,35 @@ public final class HostListing {
                 .append(
                         "keptData",
                         host.kept().stream().map(HostReport.Kept::directory).toList());
+    }
+
+    /** Offers a removal only if that can complete. */
+    private void reportAway(HostRow host, List<ManagedSet> held) {
+        String title = "Host " + host.address() + " is away";
+        if (held.stream()
+                .anyMatch(set -> set.step() == null && loads.candidates(set).isEmpty())) {
+            problem(
+                    "hostAway",
+                    title,
+                    "Start it, or a replacement, because no other host can take all of its members. A replacement is"
+                            + " 'ostraka start' with an empty directory and a running host in --join.",
+                    LIST);
+            return;
+        }
+        String detail = held.isEmpty()
+                ? "It has no members any more. Start it, or remove it."
+                : state.isMassOutage()
+                        ? "No member is rebuilt while over a third of the hosts are away. Start them, or remove those that are lost."
+                        : "Its members are rebuilt on other hosts after " + state.replaceAfterMillis() / 1_000
+                                + " seconds. Start it, or remove it if it is lost.";
+        List<String> blockers = blockers(host);
+        problem(
+                "hostAway",
+                title,
+                blockers.isEmpty() ? detail : detail + " A removal would have to wait: " + String.join(" ", blockers),
+                blockers.isEmpty()
+                        ? "db.adminCommand(" + new Document("removeHost", host.address()).toJson() + ")"
+                        : LIST);
     }
 
     /** A copy without a reason is deleted once its replica set has three voters, so it is a problem only if that cannot happen. */

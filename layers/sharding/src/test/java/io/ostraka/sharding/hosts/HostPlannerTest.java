@@ -48,6 +48,30 @@ class HostPlannerTest {
                 .toList();
     }
 
+    private String command(String code) {
+        return listed().getList("problems", Document.class).stream()
+                .filter(problem -> problem.get("code").equals(code))
+                .findFirst()
+                .orElseThrow()
+                .getString("command");
+    }
+
+    @Test
+    void theRemovalOfALostHostIsOfferedOnlyIfItCanComplete() {
+        Machine lost = start(3).getLast();
+        lost.running = false;
+        cluster.run(REPLACEMENT / 2);
+        assertThat(command("hostAway")).doesNotContain("removeHost");
+
+        lost.row = lost.row.with(HostRow.State.DRAINING);
+        assertThat(command("hostRemovalBlocked")).contains("removeHost", "\"cancel\": true");
+
+        lost.row = lost.row.with(HostRow.State.ACTIVE);
+        var _ = cluster.add("", List.of(), 1);
+        cluster.run(2);
+        assertThat(command("hostAway")).contains("removeHost");
+    }
+
     @Test
     void replicaSetsHaveOneVoterUntilThereAreThreeHosts() {
         start(2);
