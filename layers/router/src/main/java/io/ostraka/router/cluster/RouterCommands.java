@@ -93,11 +93,11 @@ final class RouterCommands {
                 ShardingSpecs.FLUSH_ROUTER_CONFIG.handle((fields, _) -> flush(fields)),
                 AdminSpecs.GET_DEFAULT_RW_CONCERN.handle(this::showConcerns),
                 AdminSpecs.SET_DEFAULT_RW_CONCERN.handle(this::setConcerns),
-                AdminSpecs.SET_QUERY_SETTINGS.handle(this::changeSettings),
+                AdminSpecs.SET_QUERY_SETTINGS.handle(this::changeOnAllRouters),
                 AdminSpecs.SET_CLUSTER_PARAMETER.handle(this::setParameter),
                 AdminSpecs.GET_CLUSTER_PARAMETER.handle(this::showParameters),
                 AdminSpecs.SET_USER_WRITE_BLOCK_MODE.handle(this::blockWrites),
-                AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeSettings),
+                AdminSpecs.REMOVE_QUERY_SETTINGS.handle(this::changeOnAllRouters),
                 AdminSpecs.CONFIGURE_TENANTS.handle(this::configureTenants),
                 ShardingSpecs.GET_SHARD_VERSION.handle(this::version),
                 ShardingSpecs.GET_DATABASE_VERSION.handle(
@@ -159,6 +159,11 @@ final class RouterCommands {
                     "Cannot change or remove the tenant field of '%s', because it keeps moved tenants in their zones. Run releaseTenant first for those in config.tenantZones and config.tags.",
                     wanted.database());
         }
+        return changeOnAllRouters(fields, operation);
+    }
+
+    /** Returns once every reachable router applies the change. */
+    private BsonDocument changeOnAllRouters(Fields fields, Operation operation) {
         BsonDocument reply = changeSettings(fields, operation);
         settings.tellOthers(operation);
         return reply;
