@@ -135,6 +135,7 @@ public final class Router implements AutoCloseable {
     private final LoadBalancedConnections loadBalanced;
     private final TaskScope tasks;
     private final Health health = new Health();
+    private final MonitorCommands monitor;
     private final QueryAnalyzer analyzer;
 
     /** What people ask of a router that is a matter of a replica set's members. */
@@ -191,8 +192,7 @@ public final class Router implements AutoCloseable {
         ClusterConcerns concerns = new ClusterConcerns(services);
         commands.addAll(ClusterCommands.of(services, client, parts.process(), concerns, settings));
         commands.addAll(new TransactionsOnCluster(services).all());
-        MonitorCommands monitor =
-                new MonitorCommands(services, client, parts.process().host(), this::dispatcher, settings);
+        monitor = new MonitorCommands(services, client, parts.process().host(), this::dispatcher, settings);
         commands.addAll(monitor.all());
         ResourceHistory resources = new ResourceHistory(parts.clock());
         commands.add(resources.command());
@@ -311,6 +311,11 @@ public final class Router implements AutoCloseable {
     public void useConfigServers(String connectionString, Optional<ObjectId> clusterId) {
         clusterId.map(BsonObjectId::new).ifPresent(services.config()::expect);
         services.config().set().moveTo(connectionString);
+    }
+
+    /** Sets the source of the cluster's hosts and their possible member addresses, for reports without a config server primary. */
+    public void useHosts(Supplier<Map<String, List<String>>> hosts) {
+        monitor.useHosts(hosts);
     }
 
     /** Forgets all cached routing information, as {@code flushRouterConfig} does. */

@@ -41,6 +41,7 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
+import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 import org.slf4j.Logger;
@@ -161,6 +162,10 @@ public final class Host implements AutoCloseable {
             return execution.get();
         });
         guideRouter();
+        router.router()
+                .useHosts(() -> directory.file().hosts().stream()
+                        .distinct()
+                        .collect(Collectors.toMap(host -> host, HostRow::memberAddresses)));
         if (directory.file().initializing()) {
             LogEvent.log(LOG.atWarn(), 20_012_507, "{reason}", INIT_UNFINISHED);
         }

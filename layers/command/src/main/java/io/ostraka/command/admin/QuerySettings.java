@@ -210,12 +210,68 @@ public record QuerySettings(List<BsonDocument> stored, Map<String, BsonDocument>
     }
 
     private static boolean rejects(BsonDocument settings, Client client, Optional<Tenant> tenant) {
+        return BsonBoolean.TRUE.equals(settings.get("reject"))
+                || matchingEntry(settings, client, tenant).isPresent();
+    }
+
+    private static Optional<BsonDocument> matchingEntry(BsonDocument settings, Client client, Optional<Tenant> tenant) {
         String application = client.appName().orElse("");
         BsonDocument anyTenant = client(application, client.userName(), Optional.empty());
         BsonDocument ownTenant = client(application, client.userName(), tenant.map(Tenant::value));
+        for (BsonValue entry : settings.getArray(REJECT_FROM, new BsonArray())) {
+            if (entry.equals(anyTenant) || ValueOrder.equal(entry, ownTenant)) {
+                return Optional.of(entry.asDocument());
+            }
+        }
+        return Optional.empty();
+    }
+
+    /** Returns the rejections that are in force. */
+    public List<Rejection> rejections() {
+        List<Rejection> all = new ArrayList<>();
+        byHash.forEach((hash, row) -> {
+            BsonDocument settings = row.getDocument("settings");
+            if (BsonBoolean.TRUE.equals(settings.get("reject"))) {
+                all.add(new Rejection(hash, Optional.empty()));
+            }
+            for (BsonValue entry : settings.getArray(REJECT_FROM, new BsonArray())) {
+                all.add(new Rejection(hash, Optional.of(entry.asDocument())));
+            }
+        });
+        return all;
+    }
+
+    /** Returns the rejection that applies to a client's query, if any. */
+    public Optional<Rejection> rejectionOf(String hash, Client client, Optional<Tenant> tenant) {
+        BsonDocument row = byHash.get(hash);
+        if (row == null) {
+            return Optional.empty();
+        }
+        BsonDocument settings = row.getDocument("settings");
         return BsonBoolean.TRUE.equals(settings.get("reject"))
-                || settings.getArray(REJECT_FROM, new BsonArray()).stream()
-                        .anyMatch(entry -> entry.equals(anyTenant) || ValueOrder.equal(entry, ownTenant));
+                ? Optional.of(new Rejection(hash, Optional.empty()))
+                : matchingEntry(settings, client, tenant).map(entry -> new Rejection(hash, Optional.of(entry)));
+    }
+
+    /** Returns the shape of a hash's representative query, if it has one. */
+    public Optional<RequestShape> representativeShape(String hash) {
+        return Optional.ofNullable(byHash.get(hash)).flatMap(QuerySettings::shape);
+    }
+
+    /** Returns the command that lifts one of the {@link #rejections}, and keeps the shape's other settings. */
+    public BsonDocument lifting(Rejection rejection) {
+        if (rejection.client().isPresent()) {
+            return command(rejection.hash(), ACCEPT_FROM, rejection.client().get());
+        }
+        return byHash.get(rejection.hash()).getDocument("settings").size() == 1
+                ? new BsonDocument("removeQuerySettings", new BsonString(rejection.hash()))
+                : command(rejection.hash(), "reject", BsonBoolean.FALSE);
+    }
+
+    /** Returns the command that changes one setting of a shape. */
+    public static BsonDocument command(String hash, String setting, BsonValue value) {
+        return new BsonDocument("setQuerySettings", new BsonString(hash))
+                .append("settings", new BsonDocument(setting, value));
     }
 
     /** Stored as an array, because top-level field names cannot start with a dollar sign. */

@@ -154,6 +154,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         operation.examined().continues(new OperationStats.Cursor(id, entry.opened, entry.noTimeout));
         entry.shape.ifPresent(operation.examined()::setShape);
         entry.tenant.ifPresent(operation.examined()::setTenant);
+        entry.durationTotals.forEach(operation.examined()::chargeDurationTo);
         if (entry.inPlaceOfShards) {
             operation.examined().markInPlaceOfShards();
         }
@@ -295,6 +296,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
         private final RawDocument opened;
         private final Optional<RequestShape> shape;
         private final Optional<Tenant> tenant;
+        private final List<LongAdder> durationTotals;
         private final boolean noTimeout;
         private final boolean inPlaceOfShards;
         private final Client owner;
@@ -322,6 +324,7 @@ public final class CursorRegistry implements AutoCloseable, ServerResources {
             this.opened = opener.request();
             shape = opener.examined().shape();
             tenant = opener.examined().tenant();
+            durationTotals = opener.examined().durationTotals();
             this.noTimeout = noTimeout;
             timeLimited = limitsAllBatches(opener);
             nanosLeft = opener.deadline().nanosLeft();

@@ -188,9 +188,17 @@ public final class Overload implements Health.Diagnosis {
                 .map(Shape::workload)
                 .toList();
         return top.getFirst().shapes().stream()
-                .map(shape -> describe(shape, Collections.frequency(abandoning, shape.workload()) > 1)
-                        .on(List.of(shape.requests().namespace())))
+                .map(shape -> withSubject(
+                        describe(shape, Collections.frequency(abandoning, shape.workload()) > 1), shape.requests()))
                 .toList();
+    }
+
+    private static Health.Cause withSubject(Health.Cause cause, Requests requests) {
+        Health.Cause located = cause.on(List.of(requests.namespace()))
+                .ofShapes(requests.hash().or(requests::filterHash).stream().toList());
+        return requests.tenant()
+                .map(tenant -> located.with(QuerySettings.TENANT, tenant))
+                .orElse(located);
     }
 
     private Health.Cause describe(Shape sample, boolean abandons) {
@@ -235,13 +243,8 @@ public final class Overload implements Health.Diagnosis {
 
     private static String setting(String hash, String name, Requests requests) {
         Client client = requests.client();
-        return ShellText.adminCommand(new BsonDocument("setQuerySettings", new BsonString(hash))
-                .append(
-                        "settings",
-                        new BsonDocument(
-                                name,
-                                QuerySettings.client(
-                                        client.appName().orElse(""), client.userName(), requests.tenant()))));
+        return ShellText.adminCommand(QuerySettings.command(
+                hash, name, QuerySettings.client(client.appName().orElse(""), client.userName(), requests.tenant())));
     }
 
     private String kill(Requests requests) {

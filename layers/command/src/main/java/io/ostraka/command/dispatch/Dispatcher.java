@@ -624,15 +624,12 @@ public final class Dispatcher {
         Advisory.STATISTICS.run(() -> {
             counters.work().examined(operation);
             operation.examined().finished(took);
-            operation
-                    .examined()
-                    .tenant()
-                    .ifPresent(tenant -> counters.tenants()
-                            .add(
-                                    tenant,
-                                    !operation.client().ofCluster(),
-                                    took - operation.waits().blockedNanos(),
-                                    operation.startedNanos() + took));
+            if (!operation.client().ofCluster()) {
+                operation
+                        .examined()
+                        .tenant()
+                        .ifPresent(tenant -> counters.tenants().add(tenant, took, operation.startedNanos() + took));
+            }
             if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
                 latencies.accept(took);
             }

@@ -106,13 +106,13 @@ public final class TenantUsage {
     private volatile Period current = new Period(Long.MIN_VALUE);
     private Period previous = current;
 
-    /** Adds a request. Only the process that got it from a client counts it as an operation. */
-    public void add(Tenant tenant, boolean fromClient, long nanos, long now) {
+    /** Adds a client's request, with the time that the client has waited for it. */
+    public void add(Tenant tenant, long nanos, long now) {
         Period period = current;
         if (period.number < Math.floorDiv(now, PERIOD_NANOS)) {
             period = advance(now);
         }
-        period.amounts.merge(tenant, new Amount(fromClient ? 1 : 0, Math.max(0, nanos)), Amount::plus);
+        period.amounts.merge(tenant, new Amount(1, Math.max(0, nanos)), Amount::plus);
         if (period.amounts.size() > MAX_TENANTS) {
             period.prune();
         }

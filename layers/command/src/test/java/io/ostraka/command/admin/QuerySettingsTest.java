@@ -53,4 +53,21 @@ class QuerySettingsTest {
                         .toStored())
                 .containsExactly(OF_RELEASE_070.getLast());
     }
+
+    @Test
+    void liftingEachRejectionKeepsTheOtherSettings() {
+        QuerySettings settings = QuerySettings.of(OF_RELEASE_070);
+        assertThat(settings.rejections()).hasSize(4);
+
+        for (Rejection rejection : settings.rejections()) {
+            Optional<BsonDocument> change =
+                    Optional.ofNullable(settings.lifting(rejection).getDocument("settings", null));
+            settings = settings.with(new QuerySettings.Wanted(rejection.hash(), Optional.empty(), change));
+            assertThat(settings.rejections()).doesNotContain(rejection);
+        }
+
+        assertThat(settings.byHash().values())
+                .map(row -> row.get("settings"))
+                .containsExactly(BsonDocument.parse("{comment: 'x'}"));
+    }
 }

@@ -18,12 +18,12 @@ class TenantUsageTest {
     @Test
     void theLargestOfManyTenantsAreKeptInBoundedMemory() {
         for (int i = 0; i < 200_000; i++) {
-            usage.add(tenant(i), true, 10, 0);
+            usage.add(tenant(i), 10, 0);
             if (i > 100_000 && i % 100 == 0) {
-                usage.add(tenant(-1), true, 0, 0);
+                usage.add(tenant(-1), 0, 0);
             }
             if (i == 150_000) {
-                usage.add(tenant(-2), true, 1_000, 0);
+                usage.add(tenant(-2), 1_000, 0);
             }
         }
         TenantUsage.Report report = usage.report(Set.of("d"), 0);
@@ -34,11 +34,11 @@ class TenantUsageTest {
 
     @Test
     void aReportCoversTwoPeriods() {
-        usage.add(tenant(1), true, 5, 0);
-        usage.add(tenant(1), false, 7, TenantUsage.PERIOD_NANOS);
+        usage.add(tenant(1), 5, 0);
+        usage.add(tenant(1), 7, TenantUsage.PERIOD_NANOS);
         TenantUsage.Report both = TenantUsage.Report.parse(
                 usage.report(Set.of("d"), TenantUsage.PERIOD_NANOS).toBson());
-        assertThat(both).isEqualTo(new TenantUsage.Report(Map.of(tenant(1), new TenantUsage.Amount(1, 12)), false));
+        assertThat(both).isEqualTo(new TenantUsage.Report(Map.of(tenant(1), new TenantUsage.Amount(2, 12)), false));
         assertThat(usage.report(Set.of("other"), TenantUsage.PERIOD_NANOS).amounts())
                 .isEmpty();
         assertThat(usage.report(Set.of("d"), 3 * TenantUsage.PERIOD_NANOS).amounts())

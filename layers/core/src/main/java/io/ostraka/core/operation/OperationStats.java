@@ -83,6 +83,12 @@ public final class OperationStats {
         return Advisory.STATISTICS.get(() -> shape.flatMap(RequestShape::reportedHash), Optional.empty());
     }
 
+    /** Returns the hash of the shape of a request that query settings do not apply to, such as a write. */
+    public Optional<String> writeShapeHash() {
+        return Advisory.STATISTICS.get(
+                () -> shape.filter(each -> !each.hasSettings()).map(RequestShape::hash), Optional.empty());
+    }
+
     public void continues(Cursor continued) {
         cursor = Optional.of(continued);
     }
@@ -167,6 +173,13 @@ public final class OperationStats {
             durationTotals = new ArrayList<>(1);
         }
         durationTotals.add(totalNanos);
+    }
+
+    /** Returns the totals of {@link #chargeDurationTo}, to which the later batches of a cursor also belong. */
+    public synchronized List<LongAdder> durationTotals() {
+        return durationTotals.isEmpty()
+                ? List.of()
+                : durationTotals.stream().distinct().toList();
     }
 
     public void finished(long nanos) {

@@ -84,8 +84,18 @@ public final class RequestShape {
         return FIELDS.containsKey(String.valueOf(request.firstName()));
     }
 
+    boolean hasSettings() {
+        return hasSettings(request);
+    }
+
     public String command() {
         return String.valueOf(request.firstName());
+    }
+
+    /** Returns the namespace that the request names, or its database if it names no collection. */
+    public String namespace() {
+        RawCursor target = request.cursor();
+        return target.next() && target.type() == BsonType.STRING ? database + "." + target.string() : database;
     }
 
     /** Returns the value of {@code debugQueryShape}. */

@@ -47,8 +47,6 @@ public final class Waits {
     private final Map<Kind, Long> totalNanos = new EnumMap<>(Kind.class);
     private Optional<LockHolder> longestBlocker = Optional.empty();
     private long longestLockNanos;
-    private long blockedNanos;
-    private long blockedSince;
 
     Waits(Clock clock) {
         this.clock = clock;
@@ -67,9 +65,6 @@ public final class Waits {
         Optional<LockHolder> blocker = wait.holder().get();
         blocker.ifPresent(LockHolder::recordConflict);
         synchronized (this) {
-            if (current.isEmpty()) {
-                blockedSince = wait.sinceNanos();
-            }
             current.add(wait);
         }
         try {
@@ -83,9 +78,6 @@ public final class Waits {
         current.remove(wait);
         long nanos = clock.nanos() - wait.sinceNanos();
         totalNanos.merge(wait.kind(), nanos, Long::sum);
-        if (current.isEmpty()) {
-            blockedNanos += wait.sinceNanos() + nanos - blockedSince;
-        }
         if (blocker.isPresent() && nanos >= longestLockNanos) {
             longestLockNanos = nanos;
             longestBlocker = blocker;
@@ -104,11 +96,6 @@ public final class Waits {
     /** Returns the time of the finished waits. Parallel waits add up. */
     public synchronized Map<Kind, Long> totalNanos() {
         return new EnumMap<>(totalNanos);
-    }
-
-    /** Returns the time during which at least one wait was in progress. */
-    public synchronized long blockedNanos() {
-        return blockedNanos;
     }
 
     /** Returns the holder at the start of the longest finished wait for a lock. */

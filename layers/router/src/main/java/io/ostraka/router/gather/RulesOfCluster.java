@@ -1,6 +1,8 @@
 package io.ostraka.router.gather;
 
 import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.QuerySettings;
+import io.ostraka.command.admin.RejectionCounts;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.dispatch.WriteBlock;
@@ -10,10 +12,12 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.Advisory;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.RequestShape;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.time.Timeouts;
 import java.time.Duration;
@@ -56,6 +60,7 @@ public final class RulesOfCluster implements QueryRules {
     private final OtherRouters others;
     private final Operations operations;
     private final CompletableFuture<Void> registered;
+    private final RejectionCounts rejected = new RejectionCounts();
     private final AtomicBoolean asking = new AtomicBoolean();
     private final AtomicLong questions = new AtomicLong();
     private final AtomicReference<Known> known = new AtomicReference<>();
@@ -131,8 +136,9 @@ public final class RulesOfCluster implements QueryRules {
     }
 
     private void know(Known answer) {
-        Known unused =
+        Known latest =
                 known.accumulateAndGet(answer, (last, now) -> last == null || last.number <= now.number ? now : last);
+        rejected.retain(latest.rules.queries());
     }
 
     /** Waits until every router has read the rules or its copy has expired. Returns whether all confirmed. */
@@ -227,7 +233,24 @@ public final class RulesOfCluster implements QueryRules {
 
     @Override
     public Optional<RawDocument> apply(String database, RawDocument request, Client client, Optional<Tenant> tenant) {
-        return known().apply(database, request, client, tenant);
+        ClusterRules rules = known();
+        try {
+            return rules.apply(database, request, client, tenant);
+        } catch (CommandException e) {
+            if (e.code() == ErrorCode.QUERY_REJECTED_BY_SETTINGS) {
+                Advisory.STATISTICS.run(
+                        () -> rejected.add(rules.queries(), RequestShape.of(database, request), client, tenant));
+            }
+            throw e;
+        }
+    }
+
+    public QuerySettings querySettings() {
+        return known().queries();
+    }
+
+    public RejectionCounts rejected() {
+        return rejected;
     }
 
     @Override

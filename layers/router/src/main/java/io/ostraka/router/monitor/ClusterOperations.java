@@ -44,6 +44,8 @@ final class ClusterOperations {
             "keyHeatMap",
             "tenantStats",
             TenantUsage.COMMAND,
+            TenantShapes.COMMAND,
+            ActiveRejections.COMMAND,
             "listDirectShardClients",
             ResourceHistory.COMMAND,
             KeySamplesRequest.NAME);
@@ -95,6 +97,7 @@ final class ClusterOperations {
                                 new Document("$sort", new Document("microsecs_running", -1)),
                                 new Document("$limit", MAX_OPERATIONS + 1)))
                 .append("comment", "clusterOperations")
+                .append("$readPreference", new Document("mode", "primaryPreferred"))
                 .append("cursor", new Document("batchSize", MAX_OPERATIONS + 2));
     }
 

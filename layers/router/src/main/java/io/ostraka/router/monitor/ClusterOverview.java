@@ -6,10 +6,10 @@ import static io.ostraka.router.monitor.Replies.section;
 import static io.ostraka.router.monitor.Replies.text;
 
 import io.ostraka.command.request.cluster.FindChunksRequest;
-import io.ostraka.core.error.CommandException;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.gather.RulesOfCluster;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
@@ -37,24 +37,26 @@ final class ClusterOverview {
 
     private final ClusterProbe probe;
     private final KeyRemedies remedies;
+    private final RulesOfCluster rules;
     private final List<Document> problems = new ArrayList<>();
     private final Document reply = new Document("problems", problems);
     private final Map<ShardId, Document> shards = new TreeMap<>();
     private final Map<ShardId, ReplicaSetHealth> health = new TreeMap<>();
 
-    ClusterOverview(ClusterProbe probe, KeyRemedies remedies) {
+    ClusterOverview(ClusterProbe probe, KeyRemedies remedies, RulesOfCluster rules) {
+        this.rules = rules;
         this.remedies = remedies;
         this.probe = probe;
     }
 
     Document build(String self) {
+        probe.greet(probe.services.shards().cached());
         ReplicaSetHealth config = ReplicaSetHealth.of(probe, ShardId.CONFIG);
         boolean hasMetadata = config.primary().isPresent()
                 && probe.services.config().mismatch().isEmpty()
                 && config.problems().stream()
                         .noneMatch(found -> found.getString("code").equals("otherCluster"));
-        List<ShardId> ids =
-                hasMetadata ? probe.shards() : probe.services.shards().cached();
+        List<ShardId> ids = hasMetadata ? probe.shards() : probe.shardsWithoutConfigPrimary();
         health.put(ShardId.CONFIG, config);
         for (ReplicaSetHealth set : probe.parallel(ids, id -> ReplicaSetHealth.of(probe, id))) {
             health.put(set.shard(), set);
@@ -65,8 +67,9 @@ final class ClusterOverview {
         shards.forEach((id, shard) -> addRates(shard, load.ofShard(id)));
         Set<String> routers = new TreeSet<>(Set.of(self));
         List<Document> movements = new ArrayList<>(DataMovements.running(probe, health.values()));
+        ClusterHosts hosts = new ClusterHosts(probe, health.values());
         if (hasMetadata) {
-            routers.addAll(probe.routers());
+            hosts.load();
             addShardMetadata(movements);
             // A draining shard is meant to be idle, so the others are not hot by comparison.
             addCollections(
@@ -77,21 +80,23 @@ final class ClusterOverview {
                     load,
                     section(probe.runOnConfig("admin", new Document(FindChunksRequest.COUNT_JUMBO, 1)), "counts"));
             addBalancer();
-            addHosts();
             CollectionFeatures.nameIndexes(
                     probe,
                     Stream.of(problems, movements, reply.getList("balancerDecisions", Document.class))
                             .flatMap(List::stream)
                             .toList());
         }
+        routers.addAll(hasMetadata ? probe.routers() : probe.known.routers());
         List<Document> described =
                 probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty()));
+        problems.addAll(0, hosts.addTo(reply, described));
         described.forEach(router -> problems.addAll(ReplicaSetHealth.reportedBy(router)));
         ReplicaSetHealth.mergeRepeated(problems);
         return reply.append("routers", described)
                 .append("configServers", config.members())
                 .append("shards", List.copyOf(shards.values()))
                 .append("movements", movements)
+                .append("rejections", ActiveRejections.list(probe, rules, routers))
                 .append("unsampledMembers", load.unsampled());
     }
 
@@ -115,34 +120,6 @@ final class ClusterOverview {
                     "The cluster has no shards",
                     "It cannot store data until you add one.",
                     "sh.addShard(\"SET/HOST:PORT\")"));
-        }
-    }
-
-    private void addHosts() {
-        BsonDocument listed;
-        try {
-            listed = probe.runOnConfig("admin", new Document("listHosts", 1));
-        } catch (CommandException e) {
-            probe.operation.checkAlive();
-            return; // A new primary may not have heard from its hosts yet.
-        }
-        if (!Replies.list(listed, "hosts").isEmpty()) {
-            // One problem for a host says more than one for each of its members.
-            Set<String> explained = Replies.list(listed, "hosts").stream()
-                    .filter(host -> text(host, "state").equals("away"))
-                    .flatMap(host -> Replies.list(host, "members").stream())
-                    .map(member -> text(member, "address"))
-                    .collect(Collectors.toSet());
-            if (health.values().stream()
-                    .flatMap(set -> set.members().stream())
-                    .allMatch(member -> !member.containsKey("error") || explained.contains(member.getString("host")))) {
-                problems.removeIf(found -> found.getString("code").equals("memberDown"));
-            }
-            List.of("hosts", "replicaSets", "survivesHostLoss")
-                    .forEach(field -> reply.append(field, listed.get(field)));
-            Replies.list(listed, "problems")
-                    .forEach(found -> problems.add(problem(
-                            text(found, "code"), text(found, "title"), text(found, "detail"), text(found, "command"))));
         }
     }
 

@@ -22,6 +22,7 @@ import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.concurrent.Callable;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Function;
@@ -35,13 +36,21 @@ import org.jspecify.annotations.NullMarked;
 final class ClusterProbe {
     private static final long MEMBER_TIMEOUT_MILLIS = 2_000;
     private static final long CONFIG_TIMEOUT_MILLIS = 5_000;
+    private static final long SECONDARY_TIMEOUT_MILLIS = 1_000;
 
     final ClusterServices services;
     final Operation operation;
+    final KnownProcesses known;
     private final ClusterClient client;
+    private final Map<String, BsonDocument> greetings = new ConcurrentHashMap<>();
     private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     ClusterProbe(ClusterServices services, ClusterClient client, Operation operation) {
+        this(services, client, new KnownProcesses(), operation);
+    }
+
+    ClusterProbe(ClusterServices services, ClusterClient client, KnownProcesses known, Operation operation) {
+        this.known = known;
         this.services = services;
         this.client = client;
         this.operation = operation;
@@ -87,6 +96,36 @@ final class ClusterProbe {
         return services.shards().all(limited(CONFIG_TIMEOUT_MILLIS));
     }
 
+    /** Returns the cached shards. A router that has none asks any config server for them. */
+    List<ShardId> shardsWithoutConfigPrimary() {
+        try {
+            return services.shards().known(limited(SECONDARY_TIMEOUT_MILLIS));
+        } catch (CommandException unavailable) {
+            operation.checkAlive();
+            return List.of();
+        }
+    }
+
+    /** Greets the known routers, the config servers and some shards at once, so that all frozen ones cost one timeout together. */
+    void greet(Collection<ShardId> shards) {
+        Set<String> addresses = known.routers();
+        addresses.addAll(services.config().set().hosts());
+        for (ShardId shard : shards) {
+            services.shards().lastKnown(shard).ifPresent(set -> addresses.addAll(set.hosts()));
+        }
+        List<String> ordered = List.copyOf(addresses);
+        List<Optional<BsonDocument>> replies = parallel(ordered, this::hello);
+        for (int i = 0; i < ordered.size(); i++) {
+            String address = ordered.get(i);
+            replies.get(i).ifPresent(reply -> greetings.put(address, reply));
+        }
+    }
+
+    private Optional<BsonDocument> hello(String host) {
+        BsonDocument greeting = greetings.get(host);
+        return greeting != null ? Optional.of(greeting) : call(host, "admin", new Document("hello", 1));
+    }
+
     List<String> hosts(ShardId shard) {
         return services.shards().get(shard, limited(CONFIG_TIMEOUT_MILLIS)).hosts();
     }
@@ -94,7 +133,7 @@ final class ClusterProbe {
     Optional<String> primary(ShardId shard) {
         return parallel(
                         hosts(shard),
-                        host -> call(host, "admin", new Document("hello", 1))
+                        host -> hello(host)
                                 .filter(hello -> flag(hello, "isWritablePrimary"))
                                 .map(_ -> host))
                 .stream()
@@ -132,21 +171,48 @@ final class ClusterProbe {
                 .toList();
     }
 
-    /** Returns the routers that pinged in the last minute. */
-    List<String> routers() {
-        return find(
-                        "mongos",
-                        new Document(
-                                "ping",
-                                new Document(
-                                        "$gt", new BsonDateTime(services.clock().wallMillis() - 60_000))))
-                .stream()
+    /** Returns the routers that pinged in the last minute, and those of all hosts. */
+    Set<String> routers() {
+        Document recent = new Document("$gt", new BsonDateTime(services.clock().wallMillis() - 60_000));
+        known.rememberRouters(find("mongos", new Document("ping", recent)).stream()
                 .map(router -> text(router, "_id"))
-                .toList();
+                .toList());
+        return known.routers();
+    }
+
+    /** Returns the routers besides this one. Without a config server primary, they are those that were last known. */
+    List<String> otherRouters(String self) {
+        greet(List.of());
+        Set<String> routers = primary(ShardId.CONFIG).isPresent() ? routers() : known.routers();
+        routers.remove(self);
+        return List.copyOf(routers);
+    }
+
+    /** Returns the table of a collection that a user has named, and tells a missing collection from an unsharded one. */
+    RoutingTable requireSharded(Namespace namespace) {
+        Routing routing = services.cache().latest(namespace, limited(CONFIG_TIMEOUT_MILLIS));
+        if (routing.isNowhere() || (routing.table().isEmpty() && isAbsent(namespace, routing.primary()))) {
+            throw ErrorCode.NAMESPACE_NOT_FOUND.because("Collection '%s' does not exist", namespace);
+        }
+        return table(namespace, routing);
+    }
+
+    /** Returns false if the shard does not reply. */
+    private boolean isAbsent(Namespace namespace, ShardId shard) {
+        Document request = new Document("listCollections", 1)
+                .append("filter", new Document("name", namespace.collection()))
+                .append("nameOnly", true);
+        Optional<BsonDocument> reply = primary(shard).flatMap(host -> call(host, namespace.database(), request));
+        return reply.isPresent()
+                && Replies.list(Replies.section(reply.get(), "cursor"), "firstBatch")
+                        .isEmpty();
     }
 
     RoutingTable table(Namespace namespace) {
-        Routing routing = services.cache().latest(namespace, limited(CONFIG_TIMEOUT_MILLIS));
+        return table(namespace, services.cache().latest(namespace, limited(CONFIG_TIMEOUT_MILLIS)));
+    }
+
+    private static RoutingTable table(Namespace namespace, Routing routing) {
         return routing.table()
                 .filter(_ -> routing.isSharded())
                 .orElseThrow(

@@ -14,13 +14,12 @@ import org.jspecify.annotations.NullMarked;
 record ClusterProcess(String host, Optional<ShardId> shard, boolean primary) {
     /** Lists the processes. While the config servers have no primary, it lists those that this router knows. */
     static List<ClusterProcess> all(ClusterProbe probe, String self) {
+        probe.greet(probe.services.shards().cached());
         boolean hasMetadata = probe.primary(ShardId.CONFIG).isPresent();
         Set<String> routers = new TreeSet<>(Set.of(self));
         Set<ShardId> shards = new TreeSet<>(Set.of(ShardId.CONFIG));
-        shards.addAll(hasMetadata ? probe.shards() : probe.services.shards().cached());
-        if (hasMetadata) {
-            routers.addAll(probe.routers());
-        }
+        shards.addAll(hasMetadata ? probe.shards() : probe.shardsWithoutConfigPrimary());
+        routers.addAll(hasMetadata ? probe.routers() : probe.known.routers());
         List<ClusterProcess> all = new ArrayList<>();
         routers.forEach(host -> all.add(new ClusterProcess(host, Optional.empty(), false)));
         probe.parallel(shards, shard -> members(probe, shard)).forEach(all::addAll);

@@ -37,12 +37,10 @@ record ClusterTraffic(long seconds, boolean local, boolean history) {
         if (local) {
             return own;
         }
-        List<String> others =
-                probe.routers().stream().filter(router -> !router.equals(self)).toList();
+        List<String> others = probe.otherRouters(self);
         Document request =
                 new Document("clusterTraffic", 1).append("seconds", seconds).append("local", true);
         if (history) {
-
             request.append("history", true);
         }
         List<Optional<BsonDocument>> replies = probe.parallel(others, router -> probe.call(router, "admin", request));

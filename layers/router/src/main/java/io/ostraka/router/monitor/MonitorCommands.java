@@ -1,6 +1,5 @@
 package io.ostraka.router.monitor;
 
-import static io.ostraka.router.monitor.Replies.adminCommand;
 import static io.ostraka.router.monitor.Replies.list;
 import static io.ostraka.router.monitor.Replies.number;
 import static io.ostraka.router.monitor.Replies.text;
@@ -9,13 +8,13 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Dispatcher;
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.spec.DiagnosticSpecs;
 import io.ostraka.command.spec.ShardingSpecs;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.RulesOfCluster;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -30,7 +29,6 @@ import java.util.stream.Collectors;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
-import org.bson.BsonString;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
@@ -55,15 +53,16 @@ public final class MonitorCommands {
     private final String host;
     private final TrafficRecorder traffic;
     private final KeyRemedies remedies;
+    private final KnownProcesses known = new KnownProcesses();
     private final Supplier<Dispatcher> dispatcher;
-    private final QueryRules rules;
+    private final RulesOfCluster rules;
 
     public MonitorCommands(
             ClusterServices services,
             ClusterClient client,
             String host,
             Supplier<Dispatcher> dispatcher,
-            QueryRules rules) {
+            RulesOfCluster rules) {
         this.dispatcher = dispatcher;
         this.rules = rules;
         traffic = new TrafficRecorder(services.clock());
@@ -75,6 +74,11 @@ public final class MonitorCommands {
 
     public KeyRemedies remedies() {
         return remedies;
+    }
+
+    /** Sets the source of the cluster's hosts, each with the addresses at which it can have members. */
+    public void useHosts(Supplier<Map<String, List<String>>> hosts) {
+        known.useStoredHosts(hosts);
     }
 
     public TrafficRecorder traffic() {
@@ -92,12 +96,14 @@ public final class MonitorCommands {
 
     public List<Command<?>> all() {
         return List.of(
+                traffic.costs.tenants.command(),
+                ActiveRejections.command(rules),
                 command(
                         DiagnosticSpecs.CLUSTER_TRAFFIC.withParser(ClusterTraffic::parse),
                         (request, probe) -> request.build(traffic, probe, host)),
                 command(
                         DiagnosticSpecs.CLUSTER_OVERVIEW.withParser(Fields::own),
-                        (_, probe) -> new ClusterOverview(probe, remedies).build(host)),
+                        (_, probe) -> new ClusterOverview(probe, remedies, rules).build(host)),
                 command(
                         DiagnosticSpecs.CLUSTER_OPERATIONS.withParser(Fields::own),
                         (_, probe) -> ClusterOperations.build(probe, host)),
@@ -110,10 +116,11 @@ public final class MonitorCommands {
                 command(
                         DiagnosticSpecs.CHUNK_MAP.withParser(ChunkMapRequest::parse),
                         (request, probe) ->
-                                new ChunkMap(probe, probe.table(request.namespace())).build(request.sizes())),
+                                new ChunkMap(probe, probe.requireSharded(request.namespace())).build(request.sizes())),
                 command(
                         DiagnosticSpecs.KEY_HEAT_MAP.withParser(HeatMap.Request::parse),
-                        (request, probe) -> new HeatMap(probe, probe.table(request.namespace()), request).build()),
+                        (request, probe) ->
+                                new HeatMap(probe, probe.requireSharded(request.namespace()), request).build()),
                 command(
                         DiagnosticSpecs.ERASURE_STATUS.withParser(Fields::own),
                         (_, probe) -> ErasureStatus.collect(probe, host).toDocument()),
@@ -137,7 +144,7 @@ public final class MonitorCommands {
     /** Retries when the metadata changes between two reads. */
     private <R> Command<R> command(CommandSpec<R> spec, BiFunction<R, ClusterProbe, Document> handler) {
         return spec.handle((request, operation) -> {
-            ClusterProbe probe = new ClusterProbe(services, client, operation);
+            ClusterProbe probe = new ClusterProbe(services, client, known, operation);
             for (int attempt = 1; ; attempt++) {
                 try {
                     return handler.apply(request, probe).toBsonDocument();
@@ -158,10 +165,8 @@ public final class MonitorCommands {
         if (local) {
             return new Document("shapes", shapes);
         }
-        List<String> others =
-                probe.routers().stream().filter(router -> !router.equals(host)).toList();
         probe.parallel(
-                        others,
+                        probe.otherRouters(host),
                         router ->
                                 probe.call(router, "admin", new Document("broadcastQueries", 1).append("local", true)))
                 .forEach(reply -> reply.ifPresent(found -> shapes.addAll(list(found, "shapes"))));
@@ -171,20 +176,16 @@ public final class MonitorCommands {
         for (BsonDocument shape : shapes) {
             BsonDocument collection = collections.get(text(shape, "ns"));
             // Shapes from before a change of the shard key no longer apply.
-            if (collection != null && Objects.equals(shape.remove("timestamp"), collection.get("timestamp"))) {
-                shape.append(
-                                "remedy",
-                                new BsonString(
-                                        Replies.flag(shape, "unfiltered")
-                                                ? "No shard key can target an empty filter. Add a condition, or run the query less often."
-                                                : "If the query cannot change, compare other shard keys."))
-                        .append(
-                                "remedyCommand",
-                                new BsonString(adminCommand(new Document("shardKeyReport", text(shape, "ns")))));
+            if (collection != null
+                    && Objects.equals(shape.remove("timestamp"), collection.get("timestamp"))
+                    && !BroadcastRemedies.isIndexed(shape, collection)) {
                 current.add(shape);
             }
         }
-        return new Document("shapes", costliest(current));
+        List<BsonDocument> listed = costliest(current);
+        BroadcastRemedies remedy = new BroadcastRemedies(probe);
+        listed.forEach(remedy::addTo);
+        return new Document("shapes", listed);
     }
 
     /** Adds up equal shapes, and returns those that took the most time. */

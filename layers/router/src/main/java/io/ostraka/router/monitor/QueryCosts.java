@@ -41,15 +41,16 @@ final class QueryCosts {
         private long nanos;
         private long maxNanos;
 
-        void add(int slot, long weight, long duration) {
-            counts[slot] += weight;
+        void add(int slot, long queries, long weight, long duration) {
+            counts[slot] += queries;
             slotNanos[slot] += weight * duration;
-            count += weight;
+            count += queries;
             nanos += weight * duration;
             maxNanos = Math.max(maxNanos, duration);
         }
     }
 
+    final TenantShapes tenants = new TenantShapes();
     private final AtomicInteger recordedThisSecond = new AtomicInteger();
     private Map<Shape, Totals> current = new HashMap<>();
     private Map<Shape, Totals> previous = Map.of();
@@ -63,18 +64,26 @@ final class QueryCosts {
             long weight = exact ? 1 : 1 << SAMPLE_BITS;
             recordedThisSecond.incrementAndGet();
             RequestShape shape = operation.examined().shape().orElseThrow();
-            record(
-                    new Shape(
-                            truncate(operation.command().equals("bulkWrite") ? bulkNamespaces(fields) : namespace),
-                            operation.command(),
-                            shape.text(MAX_TEXT_LENGTH),
-                            shape.hash()),
-                    weight,
-                    nanos);
+            Shape described = new Shape(
+                    truncate(operation.command().equals("bulkWrite") ? bulkNamespaces(fields) : namespace),
+                    operation.examined().cursor().isPresent() ? shape.command() : operation.command(),
+                    shape.text(MAX_TEXT_LENGTH),
+                    shape.hash());
+            record(described, operation.examined().cursor().isPresent() ? 0 : weight, weight, nanos);
+            operation
+                    .examined()
+                    .tenant()
+                    .ifPresent(tenant -> tenants.add(tenant, described, operation.client(), weight * nanos));
         }
     }
 
-    synchronized void record(Shape shape, long weight, long nanos) {
+    /**
+     * Adds a command's time.
+     *
+     * @param queries 0 for a {@code getMore}, which continues a query that has been counted
+     * @param weight the number of commands that this one stands for
+     */
+    synchronized void record(Shape shape, long queries, long weight, long nanos) {
         if (current.size() >= MAX_SHAPES && !current.containsKey(shape)) {
             current.entrySet().stream()
                     .sorted(Comparator.comparingLong(entry -> entry.getValue().nanos))
@@ -83,7 +92,7 @@ final class QueryCosts {
                     .toList()
                     .forEach(current::remove);
         }
-        current.computeIfAbsent(shape, _ -> new Totals()).add(slot, weight, nanos);
+        current.computeIfAbsent(shape, _ -> new Totals()).add(slot, queries, weight, nanos);
     }
 
     private static String bulkNamespaces(Fields fields) {
@@ -106,6 +115,7 @@ final class QueryCosts {
         slot = (int) (Math.floorMod(nowMillis, GENERATION_MILLIS) / SLOT_MILLIS);
         if (generation != Math.floorDiv(nowMillis, GENERATION_MILLIS)) {
             generation = Math.floorDiv(nowMillis, GENERATION_MILLIS);
+            tenants.startGeneration();
             previous = current;
             current = new HashMap<>();
         }

@@ -96,28 +96,50 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                 .getValue();
     }
 
-    List<Document> problems() {
-        List<Document> problems = new ArrayList<>();
-        List<String> down = members.stream()
+    List<String> addresses() {
+        return members.stream().map(member -> member.getString("host")).toList();
+    }
+
+    /** Returns the members that did not reply. */
+    List<String> down() {
+        return members.stream()
                 .filter(member -> member.containsKey("error"))
                 .map(member -> member.getString("host"))
                 .toList();
+    }
+
+    /** Whether most members would run if so many of those that are down were started. */
+    boolean hasMajorityWith(long started) {
+        return 2 * (members.size() - down().size() + started) > members.size();
+    }
+
+    /** Reports a missing primary or member of a replica set of {@code mongod} processes. {@link HostOutages} does so for hosts. */
+    Optional<Document> outage() {
+        String down = String.join(", ", down());
         String restart =
-                "// On the member's host, check its log, end mongod if it hangs, and start it with its usual options. Then, on the member:\nrs.status()";
+                "// On the member's machine, check its log, end mongod if it hangs, and start it with its usual options. Then, on the member:\nrs.status()";
         if (primary.isEmpty()) {
-            problems.add(problem(
-                    "noPrimary",
-                    shard + " has no primary",
-                    "Its writes fail until a majority of its members elects one."
-                            + (down.isEmpty() ? "" : " Unreachable: " + String.join(", ", down) + "."),
-                    down.isEmpty() ? "rs.status() // on a member" : restart));
-        } else if (!down.isEmpty()) {
-            problems.add(problem(
-                    "memberDown",
-                    shard + " has unreachable members",
-                    String.join(", ", down) + " did not reply. The replica set still has a primary.",
-                    restart));
+            return Optional.of(problem(
+                            "noPrimary",
+                            shard + " has no primary",
+                            "Its writes fail until a majority of its members elects one."
+                                    + (down.isEmpty() ? "" : " Unreachable: " + down + ".")
+                                    + (hasMajorityWith(0) ? "" : HostOutages.LOST_MAJORITY),
+                            down.isEmpty() ? "rs.status() // on a member" : restart)
+                    .append(HostOutages.REPLICA_SETS, List.of(shard.name())));
         }
+        return down.isEmpty()
+                ? Optional.empty()
+                : Optional.of(problem(
+                        "memberDown",
+                        shard + " has unreachable members",
+                        down + " did not reply. The replica set still has a primary.",
+                        restart));
+    }
+
+    /** Returns the problems of the members that replied. */
+    List<Document> problems() {
+        List<Document> problems = new ArrayList<>();
         members.stream()
                 .filter(member -> member.get("lagSeconds", 0L) > MAX_LAG_SECONDS)
                 .forEach(member -> problems.add(problem(
@@ -148,10 +170,7 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
             causes.forEach(cause -> problems.add(fromCause(code, cause, host)));
             if (causes.isEmpty()) {
                 problems.add(problem(
-                        code,
-                        host + " reports " + code,
-                        message.asString().getValue(),
-                        "db.serverStatus().health // on " + host));
+                        code, host + " reports " + code, message.asString().getValue(), ""));
             }
         });
         return problems;
@@ -171,16 +190,21 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
         problems.removeIf(problem -> {
             Document first =
                     problem.containsKey("hosts") ? byCommand.putIfAbsent(problem.getString("command"), problem) : null;
-            if (first != null
-                    && first.get(Health.Cause.NAMESPACES) instanceof BsonArray known
-                    && problem.get(Health.Cause.NAMESPACES) instanceof BsonArray more) {
-                first.put(
-                        Health.Cause.NAMESPACES,
-                        new BsonArray(Stream.concat(known.stream(), more.stream())
-                                .distinct()
-                                .toList()));
+            if (first != null) {
+                unite(first, problem, Health.Cause.NAMESPACES);
+                unite(first, problem, Health.Cause.SHAPES);
             }
             return first != null && first.getList("hosts", String.class).addAll(problem.getList("hosts", String.class));
         });
+    }
+
+    private static void unite(Document into, Document from, String field) {
+        if (into.get(field) instanceof BsonArray known && from.get(field) instanceof BsonArray more) {
+            into.put(
+                    field,
+                    new BsonArray(Stream.concat(known.stream(), more.stream())
+                            .distinct()
+                            .toList()));
+        }
     }
 }

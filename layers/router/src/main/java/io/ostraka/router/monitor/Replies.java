@@ -104,7 +104,7 @@ final class Replies {
                 .append("to", label(max));
     }
 
-    /** Describes a problem and the mongosh command that fixes it. */
+    /** Describes a problem and the mongosh command that fixes it. The command is empty if the remedy is outside the database. */
     static Document problem(String code, String title, String detail, String command) {
         return new Document("code", code)
                 .append("title", title)

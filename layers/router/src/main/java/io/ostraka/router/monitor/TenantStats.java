@@ -79,6 +79,7 @@ final class TenantStats {
                 .flatMap(Optional::stream)
                 .map(TenantUsage.Report::parse)
                 .reduce(TenantUsage.Report.EMPTY, TenantUsage.Report::plus);
+        Map<Tenant, TenantShapes.Cost> costliest = costliestShapes(processes, fields.keySet());
         // A nested request needs its own thread, which carries its memory account.
         probe.operation.await(probe.services.threads().begin(() -> fields.forEach(this::measure)));
 
@@ -89,12 +90,30 @@ final class TenantStats {
                                 (Tenant tenant) -> usage.of(tenant).nanos())
                         .thenComparingDouble(tenant -> bytes.getOrDefault(tenant, 0.0))
                         .reversed())
-                .map(tenant -> describe(tenant, usage, !missingMembers.isEmpty()))
+                .map(tenant -> describe(tenant, usage, !missingMembers.isEmpty(), costliest))
                 .toList();
         return new Document("databases", new TenantFields(fields).toStored())
                 .append("tenants", tenants)
+                .append(
+                        "totalMicros",
+                        usage.amounts().values().stream()
+                                        .mapToLong(TenantUsage.Amount::nanos)
+                                        .sum()
+                                / 1_000)
                 .append("missingMembers", missingMembers)
                 .append("missingCollections", missingCollections);
+    }
+
+    /** Shapes name the applications and users of others, so they need the privilege to list operations. */
+    private Map<Tenant, TenantShapes.Cost> costliestShapes(List<ClusterProcess> processes, Set<String> databases) {
+        if (!probe.operation.client().permit().mayListOperations()) {
+            return Map.of();
+        }
+        List<ClusterProcess> routers =
+                processes.stream().filter(each -> each.shard().isEmpty()).toList();
+        Document request = new Document(TenantShapes.COMMAND, List.copyOf(databases));
+        return TenantShapes.costliest(probe.parallel(
+                routers, router -> probe.call(router.host(), "admin", request).orElseGet(BsonDocument::new)));
     }
 
     private Map<String, String> readable(Request request, TenantFields configured) {
@@ -112,19 +131,22 @@ final class TenantStats {
         return new TreeMap<>(Map.of(database, configured.require(database)));
     }
 
-    private Document describe(Tenant tenant, TenantUsage.Report usage, boolean partial) {
+    private Document describe(
+            Tenant tenant, TenantUsage.Report usage, boolean partial, Map<Tenant, TenantShapes.Cost> costliest) {
         List<String> estimated =
                 new ArrayList<>(usage.estimated() || partial ? List.of("operations", "micros") : List.of());
         if (sampledDatabases.contains(tenant.database())) {
             estimated.add("bytes");
         }
-        return new Document("db", tenant.database())
+        Document described = new Document("db", tenant.database())
                 .append("tenant", tenant.value())
                 .append("label", Replies.label(new BsonDocument("tenant", tenant.value())))
                 .append("operations", usage.of(tenant).operations())
                 .append("micros", usage.of(tenant).nanos() / 1_000)
                 .append("bytes", Math.round(bytes.getOrDefault(tenant, 0.0)))
                 .append("estimated", estimated);
+        TenantShapes.Cost shape = costliest.get(tenant);
+        return shape == null ? described : described.append("costliestShape", shape.describe());
     }
 
     private List<Tenant> largestBySpace(int count) {

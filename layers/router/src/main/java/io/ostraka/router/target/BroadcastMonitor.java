@@ -1,7 +1,6 @@
 package io.ostraka.router.target;
 
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.error.MessageJson;
 import io.ostraka.core.log.Advisory;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.RequestShape;
@@ -80,12 +79,8 @@ public final class BroadcastMonitor {
                     routing.table().orElseThrow(),
                     shape,
                     filter.equals(Filter.And.EVERYTHING),
-                    () -> target.whyBroadcast().orElseThrow()
-                            + Targeter.suggestGlobalIndex(routing, filter)
-                                    .map(key -> ", or run createIndex(" + MessageJson.of(key)
-                                            + ", {storageEngine: {ostraka: {global: true}}}). "
-                                            + Targeter.GLOBAL_INDEX_COST)
-                                    .orElse(""),
+                    () -> new BroadcastShapes.Cause(
+                            target.whyBroadcast().orElseThrow(), Targeter.suggestGlobalIndex(routing, filter)),
                     operation.startedNanos());
             operation.examined().chargeDurationTo(nanos);
         }

@@ -13,9 +13,9 @@ class QueryCostsTest {
         QueryCosts costs = new QueryCosts();
         QueryCosts.Shape shape = new QueryCosts.Shape("d.c", "find", "{k: ?}", "AB");
         costs.tick(290_000);
-        costs.record(shape, 2, 1_000);
+        costs.record(shape, 2, 2, 1_000);
         costs.tick(300_000);
-        costs.record(shape, 1, 7_000);
+        costs.record(shape, 1, 1, 7_000);
         costs.tick(320_000);
 
         List<BsonDocument> merged = MonitorCommands.costliest(

@@ -12,6 +12,7 @@ import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
 import java.util.List;
+import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
@@ -35,7 +36,12 @@ class BroadcastShapesTest {
 
     private void record(String field, int minute) {
         RawDocument find = RawDocument.of(BsonDocument.parse("{find: 'c', filter: {" + field + ": " + minute + "}}"));
-        shapes.record(TABLE, RequestShape.of("d", find), false, () -> "", TimeUnit.MINUTES.toNanos(minute))
+        shapes.record(
+                        TABLE,
+                        RequestShape.of("d", find),
+                        false,
+                        () -> new BroadcastShapes.Cause("", Optional.empty()),
+                        TimeUnit.MINUTES.toNanos(minute))
                 .add(2_000);
     }
 

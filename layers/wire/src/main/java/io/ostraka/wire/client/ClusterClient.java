@@ -267,6 +267,12 @@ public final class ClusterClient implements AutoCloseable {
                                     .put(tenant.database(), tenant.value())
                                     .close());
                     queryTime.ifPresent(fixed -> fixed.putInto(envelope));
+                    if ("find".equals(command.firstName())) {
+                        operation
+                                .examined()
+                                .writeShapeHash()
+                                .ifPresent(hash -> envelope.put(ClusterProtocol.WRITE_SHAPE_HASH, hash));
+                    }
                     operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
                     operation
                             .writes()

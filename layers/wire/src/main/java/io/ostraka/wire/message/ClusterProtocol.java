@@ -56,6 +56,9 @@ public final class ClusterProtocol {
     /** The envelope field with the {@code queryShapeHash} of the client's query. */
     public static final String SHAPE_HASH = "shape";
 
+    /** The envelope field of a {@code find} with the shape hash of the write whose document it looks for. */
+    public static final String WRITE_SHAPE_HASH = "writeShape";
+
     /** The tenant that the client's request names. */
     public static final String TENANT = "tenant";
 

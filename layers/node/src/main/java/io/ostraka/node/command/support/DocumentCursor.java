@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.bson.BsonArray;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over a document stream. It keeps its snapshot, so it returns each document once despite concurrent writes.
@@ -39,15 +40,23 @@ public final class DocumentCursor implements OpenCursor {
             if (current.client().connectionId() == 0 || current.command().startsWith("_") || current.isAnalysis()) {
                 return OptionalLong.empty();
             }
-            RawCursor envelope =
-                    current.client().ofCluster() ? current.request().find("$ostraka") : null;
-            RawCursor onRouter = envelope == null ? null : envelope.document().find(ClusterProtocol.OPERATION_ID);
+            RawCursor onRouter = envelopeField(current, ClusterProtocol.OPERATION_ID);
             return OptionalLong.of(onRouter == null ? openerId : -onRouter.int64());
         }
 
         @Override
         public Optional<String> shapeHash() {
-            return operation.examined().shape().map(RequestShape::hash);
+            Operation current = operation;
+            RawCursor ofWrite = envelopeField(current, ClusterProtocol.WRITE_SHAPE_HASH);
+            return ofWrite != null
+                    ? Optional.of(ofWrite.string())
+                    : current.examined().shape().map(RequestShape::hash);
+        }
+
+        private static @Nullable RawCursor envelopeField(Operation operation, String name) {
+            RawCursor envelope =
+                    operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
+            return envelope == null ? null : envelope.document().find(name);
         }
 
         @Override
