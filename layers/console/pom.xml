@@ -19,4 +19,12 @@
     <dependency><groupId>io.prometheus</groupId><artifactId>prometheus-metrics-exposition-textformats</artifactId><version>1.10.0</version><scope>runtime</scope></dependency>
     <dependency><groupId>org.webjars.npm</groupId><artifactId>uplot</artifactId><version>1.6.30</version><scope>runtime</scope></dependency>
   </dependencies>
+
+  <build>
+    <resources>
+      <resource><directory>src/main/resources</directory></resource>
+      <!-- Problems link to the runbooks, which must be readable without a network. -->
+      <resource><directory>../../docs/runbooks</directory><targetPath>io/ostraka/console/web/runbooks</targetPath></resource>
+    </resources>
+  </build>
 </project>

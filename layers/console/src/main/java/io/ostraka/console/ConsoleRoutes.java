@@ -18,7 +18,7 @@ import org.bson.BsonDocument;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 
-/** Serves the console's files, and maps {@code /api/NAME} to the read-only command of that name. */
+/** Serves the console's files and the runbooks, and maps {@code /api/NAME} to the read-only command of that name. */
 @NullMarked
 final class ConsoleRoutes {
     private static final Set<String> COMMANDS = Set.of(
@@ -32,6 +32,7 @@ final class ConsoleRoutes {
             "shardKeyReport",
             "tenantStats");
     private static final Pattern FILE = Pattern.compile("/([a-z-]+|uPlot(?:\\.iife)?\\.min)\\.(html|css|js|svg)");
+    private static final Pattern RUNBOOK = Pattern.compile("/runbooks/[a-z-]+\\.md");
     private static final Map<String, String> TYPES =
             Map.of("html", "text/html", "css", "text/css", "js", "text/javascript", "svg", "image/svg+xml");
     private static final String CHART_LIBRARY = "/META-INF/resources/webjars/uplot/1.6.30/dist";
@@ -85,18 +86,23 @@ final class ConsoleRoutes {
     }
 
     private static Response file(String path) {
+        if (RUNBOOK.matcher(path).matches()) {
+            return resource("web" + path, "text/plain");
+        }
         var name = FILE.matcher(path);
         if (!name.matches()) {
             return NOT_FOUND;
         }
-        try (InputStream in =
-                ConsoleRoutes.class.getResourceAsStream((path.startsWith("/uPlot") ? CHART_LIBRARY : "web") + path)) {
+        return resource(
+                (path.startsWith("/uPlot") ? CHART_LIBRARY : "web") + path,
+                Objects.requireNonNull(TYPES.get(name.group(2))));
+    }
+
+    private static Response resource(String name, String type) {
+        try (InputStream in = ConsoleRoutes.class.getResourceAsStream(name)) {
             return in == null
                     ? NOT_FOUND
-                    : new Response(
-                            200,
-                            Objects.requireNonNull(TYPES.get(name.group(2))),
-                            new String(in.readAllBytes(), StandardCharsets.UTF_8));
+                    : new Response(200, type, new String(in.readAllBytes(), StandardCharsets.UTF_8));
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }

@@ -8,10 +8,11 @@ import { collectionsPage, overviewPage } from "./overview.js";
 import { patch } from "./patch.js";
 import { queriesPage, shapePage } from "./queries.js";
 import { tenantsPage } from "./tenants.js";
-import { element, time } from "./view.js";
+import { element, serverNames, time } from "./view.js";
 
 const TICK_MILLIS = 250;
 const RENDER_MILLIS = 1000;
+const MAX_ALERT_NAMES = 3;
 
 /** The page stands still under a pressed pointer, so that a click hits its target, but no longer than this. */
 const MAX_PRESS_MILLIS = 2000;
@@ -47,13 +48,17 @@ function outage() {
   if (heartbeat.error)
     return `No answer from the router since ${time(answeredAt)}. The state of the cluster is unknown.`;
   if (!latest) return error && `The state of the cluster is unknown. ${error.message}`;
+  const sets = latest.problems.filter(({ code }) => code === "noPrimary").flatMap(({ replicaSets }) => replicaSets);
   const down = allMembers(latest).filter(({ state }) => state === "DOWN");
+  const names = serverNames(down.map(({ host }) => host));
+  const more = names.length > MAX_ALERT_NAMES ? ` and ${names.length - MAX_ALERT_NAMES} more` : "";
   return [
-    ...latest.problems.filter(({ code }) => code === "noPrimary").map(({ title }) => `${title}.`),
-    down.length > 0 ? `No answer from ${down.map(({ host }) => host).join(", ")}.` : "",
+    sets.length === 1 && `${sets[0]} has no primary.`,
+    sets.length > 1 && `${sets.length} replica sets have no primary.`,
+    names.length > 0 && `No answer from ${names.slice(0, MAX_ALERT_NAMES).join(", ")}${more}.`,
   ]
-    .join(" ")
-    .trim();
+    .filter(Boolean)
+    .join(" ");
 }
 
 const fill = (selector, ...children) =>

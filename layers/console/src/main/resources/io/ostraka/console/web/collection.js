@@ -24,6 +24,7 @@ import {
   shardName,
   styled,
   table,
+  time,
 } from "./view.js";
 
 const CHUNK_REFRESH_MILLIS = 15000;
@@ -42,7 +43,7 @@ function chunkCard(map, measurement) {
   const measured = [map, measurement.reply].find(
     (each) => each?.ranges[0].bytes !== undefined && layout(each) === layout(map),
   );
-  const largest = Math.max(1, ...(measured?.ranges.map((part) => part.bytes) ?? []));
+  const largest = Math.max(0, ...(measured?.ranges.map((part) => part.bytes) ?? []));
   const shards = map.shards.map(({ shard, chunks, bytes: size, documents }) =>
     lane(
       [
@@ -70,9 +71,19 @@ function chunkCard(map, measurement) {
       shards,
       measured &&
         lane(
-          ["Size ", muted(`up to ${bytes(largest)}`, measured !== map && `, as of ${age(measurement)}`)],
+          [
+            "Size ",
+            muted(
+              largest > 0 ? `up to ${bytes(largest)}` : "all chunks are empty",
+              measured !== map && `, as of ${age(measurement)}`,
+            ),
+          ],
           measured.ranges.map((part) =>
-            block(part, { background: "var(--muted)", height: `${(100 * part.bytes) / largest}%` }, bytes(part.bytes)),
+            block(
+              part,
+              { background: "var(--muted)", height: `${(100 * part.bytes) / Math.max(1, largest)}%` },
+              bytes(part.bytes),
+            ),
           ),
         ),
       map.zones.length > 0 &&
@@ -110,16 +121,37 @@ function heatCards(map) {
   return [samplingNote(map), element("div.grid.wide", side("Writes", "writes"), side("Reads", "reads"))];
 }
 
+/** Returns the fields of a zoom's bound, or nothing if it is not a document. */
+function boundFields(json) {
+  try {
+    const bound = JSON.parse(json);
+    return bound?.constructor === Object ? Object.keys(bound) : undefined;
+  } catch {
+    return undefined;
+  }
+}
+
+function rejectedZoomNote({ min, max }, key) {
+  const [from, to] = [min, max].map((bound) => JSON.stringify(boundFields(bound)));
+  const otherKey = from && from === to && from !== JSON.stringify(Object.keys(key));
+  const cause = otherKey ? "The zoom does not fit the current shard key" : "The zoom in this link is malformed";
+  return element("p.warning", `${cause}, so the maps show all keys.`);
+}
+
 /** Shows the heat maps with the zoom of the address, or without it if the router rejects it. */
 function heatPanels(ns) {
-  const zoom = Object.entries(address()).filter(([name]) => ZOOM_FIELDS.includes(name));
+  const zoom = Object.fromEntries(Object.entries(address()).filter(([name]) => ZOOM_FIELDS.includes(name)));
+  const zoomed = Object.keys(zoom).length > 0;
   const whole = { ns, seconds: period() };
-  const feed = poll("keyHeatMap", { ...whole, ...Object.fromEntries(zoom) });
-  const rejected = zoom.length > 0 && feed.error?.status === 400;
+  const feed = poll("keyHeatMap", { ...whole, ...zoom });
+  const rejected = zoomed && feed.error?.status === 400;
+  const shown = rejected ? poll("keyHeatMap", whole, { use: "whole" }) : feed;
+  const end = Number(zoom.end);
+  const times = !rejected && end > 0 ? `${time(end - 1000 * (zoom.seconds ?? period()))} to ${time(end)}` : undefined;
   return [
-    keyed("period", row(periodSelect(), zoom.length > 0 && button("Zoom out", () => choose({})))),
-    rejected && element("p.warning", "The zoom does not fit the current shard key, so the maps show all keys."),
-    panel("Heat map", rejected ? poll("keyHeatMap", whole, { use: "whole" }) : feed, heatCards),
+    keyed("period", row(periodSelect(times), zoomed && button("Zoom out", () => choose({})))),
+    rejected && shown.reply && rejectedZoomNote(zoom, shown.reply.key),
+    panel("Heat map", shown, heatCards),
   ];
 }
 
@@ -131,13 +163,25 @@ export function collectionPage(ns) {
   const overview = poll("clusterOverview");
   const [sizes, measure] = onDemand("chunkMap", { ns, sizes: true });
   const [report, compare] = onDemand("shardKeyReport", { ns });
+  const chunks = poll("chunkMap", { ns }, { pollMillis: CHUNK_REFRESH_MILLIS });
+  const status = panel("Cluster status", overview, ({ problems, movements, collections }) => [
+    problems.filter((problem) => concerns(problem, ns)).map(problemCard),
+    movementsCard(movements.filter(({ subject }) => subject === ns)),
+    featureCards(ns, collections),
+  ]);
+  const reportCard = card(
+    "Shard key report",
+    "samples the collection and simulates other keys; ostraka lab has more options",
+    row(action("Compare shard keys", report, compare)),
+    panel("Report", report, reportContent),
+  );
+  if (chunks.error?.status === 404) {
+    const reason = chunks.error.message.trim();
+    return reason.endsWith("does not exist") ? card(reason, "") : [status, card(reason, ""), reportCard];
+  }
   return [
-    panel("Cluster status", overview, ({ problems, movements, collections }) => [
-      problems.filter((problem) => concerns(problem, ns)).map(problemCard),
-      movementsCard(movements.filter(({ subject }) => subject === ns)),
-      featureCards(ns, collections),
-    ]),
-    panel("Chunk map", poll("chunkMap", { ns }, { pollMillis: CHUNK_REFRESH_MILLIS }), (map) => [
+    status,
+    panel("Chunk map", chunks, (map) => [
       chunkCard(map, sizes),
       map.ranges[0].bytes === undefined &&
         row(
@@ -153,11 +197,6 @@ export function collectionPage(ns) {
     panel("Broadcast queries", poll("broadcastQueries"), ({ shapes }) =>
       broadcastsCard(shapes.filter((shape) => shape.ns === ns)),
     ),
-    card(
-      "Shard key report",
-      "samples the collection and simulates other keys; ostraka lab has more options",
-      row(action("Compare shard keys", report, compare)),
-      panel("Report", report, reportContent),
-    ),
+    reportCard,
   ];
 }

@@ -3,8 +3,11 @@
 const POLL_MILLIS = 3000;
 const TIMEOUT_MILLIS = 30000;
 
-/** A reply is stale when its successor is this late. */
+/** A reply is stale when its successor is this late. It may also take as long as the last one, up to this long again. */
 const GRACE_MILLIS = 5000;
+
+/** This many results of costly commands outlast their pages. */
+const MAX_KEPT_RESULTS = 10;
 
 /** Slightly above the router's own limit for a command. */
 const ACTION_TIMEOUT_MILLIS = 125000;
@@ -15,6 +18,9 @@ const HEARTBEAT = { pollMillis: 1500, timeoutMillis: 4500 };
 const feeds = new Map();
 const requested = new Set();
 let paused = false;
+
+/** When the router last failed to answer a heartbeat. Earlier replies say nothing about the cluster after that. */
+let silentAt = -Infinity;
 
 /** Dispatches "change" when a feed has news. */
 export const updates = new EventTarget();
@@ -48,6 +54,7 @@ class Feed {
   #replyPath;
   #running;
   #dueAt = Infinity;
+  #tookMillis = 0;
 
   constructor({ pollMillis = POLL_MILLIS, timeoutMillis = TIMEOUT_MILLIS, pausable = true }) {
     Object.assign(this, { pollMillis, timeoutMillis, pausable });
@@ -63,7 +70,8 @@ class Feed {
   }
 
   get stale() {
-    const late = Date.now() - this.receivedAt > this.pollMillis + GRACE_MILLIS;
+    const allowed = this.pollMillis + GRACE_MILLIS + Math.min(this.#tookMillis, GRACE_MILLIS);
+    const late = Date.now() - this.receivedAt > allowed || this.receivedAt <= silentAt;
     return this.reply !== undefined && Boolean(this.error || heartbeat.error || paused || late);
   }
 
@@ -79,17 +87,21 @@ class Feed {
     this.stop();
     const running = (this.#running = new AbortController());
     const signal = AbortSignal.any([running.signal, AbortSignal.timeout(this.timeoutMillis)]);
+    const startedAt = Date.now();
     const outcome = await request(this.#path, signal).then(
       (reply) => ({ reply }),
       (error) => ({ error }),
     );
-    if (running === this.#running) this.#receive(outcome);
+    if (running !== this.#running) return;
+    this.#tookMillis = Date.now() - startedAt;
+    this.#receive(outcome);
   }
 
   #receive({ reply, error }) {
     const changed = this.#replyPath !== this.#path;
     this.#running = undefined;
     this.#dueAt = Date.now() + (error && this.polled ? Math.min(POLL_MILLIS, this.pollMillis) : this.pollMillis);
+    if (error && this === heartbeat) silentAt = Date.now();
     this.error = error;
     this.latest = reply;
     if (changed || !(error || (paused && this.pausable))) {
@@ -147,18 +159,20 @@ export function onDemand(name, parameters) {
   return [found, start];
 }
 
-/** Runs a render, and ends the feeds that it did not ask for. */
+/** Runs a render, and ends the feeds that it did not ask for, except the latest that the user has started. */
 export function withFeeds(render) {
   requested.clear();
   render();
-  for (const [id, unused] of feeds) {
+  let kept = 0;
+  for (const [id, unused] of [...feeds].reverse()) {
     if (requested.has(id)) continue;
+    if (!unused.polled && (unused.busy || unused.reply) && ++kept <= MAX_KEPT_RESULTS) continue;
     unused.stop();
     feeds.delete(id);
   }
 }
 
-export const isLoading = () => feeds.values().some((each) => each.pending);
+export const isLoading = () => requested.values().some((id) => feeds.get(id).pending);
 export const isPaused = () => paused;
 export const loadDue = () => [heartbeat, ...feeds.values()].forEach((each) => each.loadIfDue());
 export const reloadAll = () => feeds.forEach((each) => each.polled && each.load());

@@ -14,12 +14,13 @@ import {
   number,
   push,
   row,
+  serverNames,
   shapeLink,
   table,
   time,
 } from "./view.js";
 
-export const isCritical = ({ code }) => ["noPrimary", "memberDown", "blockedWrites"].includes(code);
+export const isCritical = ({ code }) => ["noPrimary", "memberDown", "hostAway", "blockedWrites"].includes(code);
 
 /** Names what an item concerns. The entries of a global index appear under their collection. */
 export const subject = ({ ns, globalIndex }, name = ns) => [name, globalIndex && muted(` global index ${globalIndex}`)];
@@ -30,6 +31,14 @@ export const concerns = (problem, ns) => (problem.namespaces ?? [problem.ns ?? n
 export const shapeKey = ({ ns, command, filter, queryShapeHash }) =>
   JSON.stringify([ns, command, filter, queryShapeHash ?? ""]);
 
+/** Turns the paths of runbooks in a server's text into links to the console's copies. */
+export const withRunbooks = (text) =>
+  text
+    .split(/docs\/(runbooks\/[a-z-]+\.md)/)
+    .map((part, i) =>
+      i % 2 === 0 ? part : Object.assign(element("a", `docs/${part}`), { href: part, target: "_blank" }),
+    );
+
 export const remedy = (problem) => [
   problem.command && command(problem.command),
   problem.revert && [element("p.muted", "To revert it:"), command(problem.revert)],
@@ -39,7 +48,7 @@ export function problemCard(problem) {
   const section = element(
     `section.card.problem.${isCritical(problem) ? "critical" : "warning"}`,
     row(element("h2", problem.title), problem.ns && push(collectionLink(problem.ns))),
-    element("p", problem.detail),
+    element("p", withRunbooks(problem.detail)),
     problem.hosts && element("p.muted", `Reported by ${problem.hosts.join(", ")}.`),
     remedy(problem),
   );
@@ -92,6 +101,7 @@ export function decisionsCard(decisions) {
 
 export const broadcastAdvice = (shape) => [
   element("p", `Broadcast because ${shape.cause}.`),
+  shape.globalIndexCommand && [element("p.muted", shape.globalIndexRemedy), command(shape.globalIndexCommand)],
   muted(shape.remedy),
   !shape.unfiltered && command(shape.remedyCommand),
 ];
@@ -120,6 +130,9 @@ export function broadcastsCard(shapes, title = "Broadcast queries") {
 export function samplingNote({ unsampledMembers }) {
   return (
     unsampledMembers.length > 0 &&
-    element("p.warning", `Load figures omit ${unsampledMembers.join(", ")}: unreachable, or keySampling is off.`)
+    element(
+      "p.warning",
+      `Load figures omit ${serverNames(unsampledMembers).join(", ")}: unreachable, or keySampling is off.`,
+    )
   );
 }

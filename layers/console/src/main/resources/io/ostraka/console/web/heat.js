@@ -60,9 +60,13 @@ function drawCells({ ctx, bbox }, ranges, edges, cells, color) {
 
 export const peak = (map, kind) => Math.max(0, ...map[kind].perSecond.flat());
 
-/** A heat map in which the mouse, a finger or the arrow keys choose a cell. The choice survives a refresh. */
+/**
+ * A heat map in which a click, a tap or the arrow keys choose a cell, and a passing pointer only shows one. The choice
+ * keeps its keys and its time through a refresh, which can change the rows and moves the columns.
+ */
 class HeatMap extends Chart {
-  #cell;
+  #chosen;
+  #hovered;
   #marker = element("div.marker");
   #readout = element("div.muted.readout");
   #zoomIn = button("Zoom in", () => this.#zoomToCell());
@@ -83,13 +87,16 @@ class HeatMap extends Chart {
     const { hooks } = this.spec.options;
     const ready = ({ over }) => {
       over.append(this.#marker);
-      over.onpointerdown = over.onpointermove = (event) => {
+      const cellOf = ({ clientX, clientY }) => {
         const { left, top } = over.getBoundingClientRect();
-        this.#choose(this.#cellAt(event.clientX - left, event.clientY - top));
+        return this.#cellAt(clientX - left, clientY - top);
       };
+      over.onpointerdown = (event) => this.#choose(cellOf(event));
+      over.onpointermove = (event) => this.#hover(cellOf(event));
+      over.onpointerleave = () => this.#hover();
     };
     super.draw({ hooks: { ...hooks, ready: [ready], setSelect: [({ select }) => this.#zoomToSelection(select)] } });
-    this.#choose(this.#cell);
+    this.#show();
   }
 
   #cellAt(x, y) {
@@ -111,24 +118,50 @@ class HeatMap extends Chart {
     return map.start + (column / cells[0].length) * (map.end - map.start);
   }
 
+  /** Returns what a cell stands for, which stays true after a refresh. */
+  #describe(cell) {
+    const { column, line } = this.#limit(cell);
+    const { map, cells } = this.heat;
+    return { keys: map.ranges[line], rate: cells[line][column], millis: this.#millis(column), line };
+  }
+
+  /** Finds a described cell in the current map. If the rows have changed, that is the one with the same position. */
+  #locate({ keys, millis, line }) {
+    const { map, cells } = this.heat;
+    const found = map.ranges.findIndex(({ minJson }) => minJson === keys.minJson);
+    return this.#limit({
+      column: Math.round(((millis - map.start) / (map.end - map.start)) * cells[0].length),
+      line: found < 0 ? line : found,
+    });
+  }
+
   #choose(cell) {
-    const { map, cells, edges, onZoom } = this.heat;
-    this.#cell = cell && this.#limit(cell);
-    this.#marker.hidden = !cell;
-    if (!cell) {
+    this.#chosen = cell && this.#describe(cell);
+    this.#hover();
+  }
+
+  #hover(cell) {
+    this.#hovered = cell;
+    this.#show();
+  }
+
+  #show() {
+    const { cells, edges, onZoom } = this.heat;
+    const shown = this.#hovered ? this.#describe(this.#hovered) : this.#chosen;
+    this.#marker.hidden = !shown;
+    if (!shown) {
       this.#readout.textContent = `Point at a cell or use the arrow keys${onZoom ? "; drag to zoom" : ""}.`;
       return;
     }
-    const { column, line } = this.#cell;
+    const { column, line } = this.#locate(shown);
     Object.assign(this.#marker.style, {
       left: `${(100 * column) / cells[0].length}%`,
       width: `${100 / cells[0].length}%`,
       bottom: `${100 * edges[line]}%`,
       height: `${100 * (edges[line + 1] - edges[line])}%`,
     });
-    const rate = cells[line][column];
-    const keys = map.ranges[line];
-    this.#readout.textContent = `${rate === null ? "No data" : perSecond(rate)} at ${time(this.#millis(column))} on ${keys.shards.join(", ")}: ${range(keys)}`;
+    const { rate, keys, millis } = shown;
+    this.#readout.textContent = `${rate === null ? "No data" : perSecond(rate)} at ${time(millis)} on ${keys.shards.join(", ")}: ${range(keys)}`;
   }
 
   #hottest() {
@@ -141,35 +174,39 @@ class HeatMap extends Chart {
   #press(event) {
     if (event.target !== this || event.altKey || event.ctrlKey || event.metaKey) return;
     if (event.key === "Enter") this.#zoomToCell();
+    if (event.key === "Escape") this.#choose();
     if (!ARROWS.has(event.key)) return;
     event.preventDefault();
     const [right, up] = ARROWS.get(event.key);
     this.#readout.ariaLive = "polite";
-    this.#choose(this.#cell ? { column: this.#cell.column + right, line: this.#cell.line + up } : this.#hottest());
+    const from = this.#chosen ? this.#locate(this.#chosen) : this.#hovered;
+    this.#choose(from ? { column: from.column + right, line: from.line + up } : this.#hottest());
   }
 
   /** Zooms to the keys of the chosen or the hottest cell, and to the half of the period around it. */
   #zoomToCell() {
-    const { column, line } = this.#cell ?? this.#hottest();
+    const target = this.#chosen ?? this.#describe(this.#hovered ?? this.#hottest());
+    const { column } = this.#locate(target);
     const half = Math.ceil(this.heat.cells[0].length / 2);
     const first = clamp(column - Math.floor(half / 2), this.heat.cells[0].length - half);
-    this.#zoom({ column: first, line }, { column: first + half - 1, line });
+    this.#zoom(first, first + half - 1, target.keys, target.keys);
   }
 
   #zoomToSelection({ left, top, width, height }) {
     if (width < MIN_DRAG_PIXELS || height < MIN_DRAG_PIXELS) return;
-    this.#zoom(this.#cellAt(left, top + height), this.#cellAt(left + width, top));
+    const [first, last] = [this.#cellAt(left, top + height), this.#cellAt(left + width, top)];
+    const { ranges } = this.heat.map;
+    this.#zoom(first.column, last.column, ranges[first.line], ranges[last.line]);
   }
 
-  #zoom(first, last) {
-    const { map, onZoom } = this.heat;
-    const end = this.#millis(last.column + 1);
+  #zoom(firstColumn, lastColumn, lowest, highest) {
+    const end = this.#millis(lastColumn + 1);
     this.#choose();
-    onZoom?.({
-      seconds: Math.max(MIN_SECONDS, Math.floor((end - this.#millis(first.column)) / 1000)),
+    this.heat.onZoom?.({
+      seconds: Math.max(MIN_SECONDS, Math.floor((end - this.#millis(firstColumn)) / 1000)),
       end: Math.round(end),
-      min: map.ranges[first.line].minJson,
-      max: map.ranges[last.line].maxJson,
+      min: lowest.minJson,
+      max: highest.maxJson,
     });
   }
 }

@@ -5,9 +5,13 @@ import { badge, card, element, memberLink, muted, row, table, verdict } from "./
 const HOST_TONES = { up: "good", draining: "warning", away: "critical" };
 const MEMBER_TONES = { PRIMARY: "good", SECONDARY: "muted", DOWN: "critical" };
 
-function hostRow({ host, state, locality, zones, version, members }) {
+function hostRow({ host, state, reachable, locality, zones, version, members }) {
   return keyed(host, [
-    row(memberLink(host), badge(state, HOST_TONES[state])),
+    row(
+      memberLink(host),
+      badge(state, HOST_TONES[state]),
+      state === "draining" && !reachable && badge("away", "critical"),
+    ),
     [locality, ...zones.map((zone) => `zone ${zone}`)].filter(Boolean).join(", "),
     version,
     row(
@@ -35,10 +39,11 @@ export function hostsCard({ hosts, replicaSets, survivesHostLoss }) {
   if (!hosts) return undefined;
   return card(
     "Hosts",
-    element(
-      survivesHostLoss ? "span" : "span.warning",
-      verdict(`the cluster ${survivesHostLoss ? "survives" : "would not survive"} the loss of one more host`),
-    ),
+    survivesHostLoss !== undefined &&
+      element(
+        survivesHostLoss ? "span" : "span.warning",
+        verdict(`the cluster ${survivesHostLoss ? "survives" : "would not survive"} the loss of one more host`),
+      ),
     table(["Host", "Location", "Version", "Members"], hosts.map(hostRow)),
     replicaSets.filter(({ move }) => move).map(moveRow),
   );

@@ -16,6 +16,7 @@ import {
   dot,
   duration,
   element,
+  hostColor,
   memberLink,
   missingNote,
   muted,
@@ -39,6 +40,14 @@ export const allMembers = (cluster) => [
   ...cluster.routers,
   ...cluster.configServers,
   ...cluster.shards.flatMap(({ members }) => members),
+];
+
+/** Lists the hosts, and the routers and members that run on none. */
+export const processes = (cluster) => [
+  ...(cluster.hosts ?? []).map(({ host, reachable }) => ({ address: host, up: reachable })),
+  ...allMembers(cluster)
+    .filter(({ onHost }) => !onHost)
+    .map(({ host, state }) => ({ address: host, up: state !== "DOWN" })),
 ];
 
 // A file system can reserve space for other users, so its total size does not count.
@@ -171,42 +180,42 @@ function topology(cluster, previous) {
   ];
 }
 
-/** Returns one member for each process. Those of an embedded cluster share one, and report the same figures. */
+/** Returns the first member of each process. Those of a host or an embedded cluster share one, and its router is first. */
 const byProcess = (members) =>
   [...Map.groupBy(members, ({ process }) => process).values()].map((shared) => ({
     ...shared[0],
     sharedBy: shared.length,
   }));
 
-function processColor({ shard, sharedBy }) {
-  if (sharedBy > 1) return "var(--updates)";
+function processColor({ host, shard, sharedBy }) {
+  if (sharedBy > 1) return hostColor(host);
   if (shard === undefined) return "var(--reads)";
   return shard === "config" ? "var(--other)" : shardColor(shard);
 }
 
 /** Draws the CPU and memory of a clusterResources reply, for all processes or for one host. */
 function resourceCards(reply, host) {
-  const processes = byProcess(reply.members).filter(
+  const shown = byProcess(reply.members).filter(
     ({ process }) => !host || reply.members.some((member) => member.host === host && member.process === process),
   );
   const missing = missingNote(
     "CPU and memory omit",
     reply.missingMembers.filter((each) => !host || each === host),
   );
-  if (processes.length === 0) return missing;
+  if (shown.length === 0) return missing;
   const series = (measure, dash) =>
-    processes.map((process) => ({
+    shown.map((process) => ({
       values: process[measure],
       stroke: processColor(process).replace(/var\((.*)\)/, "$1"),
       dash,
     }));
-  const name = ({ shard, sharedBy }) => (sharedBy > 1 ? `one process with ${sharedBy} members` : (shard ?? "routers"));
+  const name = ({ host, shard, sharedBy }) => (sharedBy > 1 ? `${host} and its members` : (shard ?? "routers"));
   const legend = () =>
-    [...new Map(processes.map((process) => [name(process), processColor(process)]))].map(([text, color]) =>
+    [...new Map(shown.map((process) => [name(process), processColor(process)]))].map(([text, color]) =>
       muted(dot(color), text),
     );
-  const [{ cores, memoryLimitBytes, heapLimitBytes }] = processes;
-  const one = processes.length === 1;
+  const [{ cores, memoryLimitBytes, heapLimitBytes }] = shown;
+  const one = shown.length === 1;
   return [
     missing,
     element(

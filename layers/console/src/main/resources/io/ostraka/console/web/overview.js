@@ -3,10 +3,11 @@ import { heatMap, peak } from "./heat.js";
 import { hostsCard } from "./hosts.js";
 import { featureBadges, reversibleCard } from "./features.js";
 import { isCritical, movementsCard, problemCard, samplingNote } from "./findings.js";
-import { allMembers, diskTile, fullestDisk, load, resourcesPanel, serversCard } from "./members.js";
+import { allMembers, diskTile, fullestDisk, load, processes, resourcesPanel, serversCard } from "./members.js";
 import { poll } from "./feeds.js";
 import { panel } from "./panel.js";
 import { keyed } from "./patch.js";
+import { rejectionsCard } from "./rejections.js";
 import { trafficCards } from "./traffic.js";
 import {
   bar,
@@ -45,14 +46,15 @@ function summaryTiles(cluster, traffic) {
   const members = allMembers(cluster);
   const total = sum(shards, load);
   const busiest = shards.toSorted((a, b) => load(b) - load(a))[0];
-  const up = members.filter(({ state }) => state !== "DOWN").length;
-  const health = problems.length ? count(problems.length, "problem") : up < members.length ? "Degraded" : "Healthy";
+  const all = processes(cluster);
+  const degraded = members.some(({ state }) => state === "DOWN");
+  const health = problems.length ? count(problems.length, "problem") : degraded ? "Degraded" : "Healthy";
   const severity = problems.some(isCritical) ? "critical" : "warning";
   return tiles(
     tile(
       "Health",
       verdict(health),
-      `${up} of ${members.length} processes up`,
+      `${all.filter(({ up }) => up).length} of ${all.length} processes up`,
       health === "Healthy" ? "good" : severity,
     ),
     rateTile(
@@ -145,6 +147,7 @@ export function overviewPage() {
     panel("Cluster status", overview, (cluster) => [
       summaryTiles(cluster, latest.stale && !overview.stale ? undefined : latest.reply),
       cluster.problems.map(problemCard),
+      rejectionsCard(cluster.rejections),
       movementsCard(cluster.movements),
       hostsCard(cluster),
     ]),

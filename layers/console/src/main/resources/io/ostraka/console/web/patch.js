@@ -13,10 +13,33 @@ function identify(nodes) {
   });
 }
 
+const words = (text) => text.split(/(\s+)/);
+
+/** Replaces only the words that differ, because assigning the whole text would clear a selection in it. */
+function patchText(node, text) {
+  const [old, wanted] = [words(node.data), words(text)];
+  // If the number of words has changed, those between the common start and the common end count as one.
+  if (old.length !== wanted.length) {
+    const shorter = Math.min(old.length, wanted.length);
+    let [start, end] = [0, 0];
+    while (start < shorter && old[start] === wanted[start]) start++;
+    while (start + end < shorter && old.at(-1 - end) === wanted.at(-1 - end)) end++;
+    for (const all of [old, wanted]) {
+      const middle = all.splice(start, all.length - start - end);
+      all.splice(start, 0, middle.join(""));
+    }
+  }
+  let offset = 0;
+  wanted.forEach((word, i) => {
+    if (word !== old[i]) node.replaceData(offset, old[i].length, word);
+    offset += word.length;
+  });
+}
+
 /** An element with its own state has a method `update`, which receives its replacement. */
 function patchNode(node, wanted) {
   if (node instanceof Text) {
-    if (node.data !== wanted.data) node.data = wanted.data;
+    if (node.data !== wanted.data) patchText(node, wanted.data);
     return node;
   }
   if (node.update) {

@@ -5,6 +5,7 @@ import { operationsCard } from "./operations.js";
 import { poll } from "./feeds.js";
 import { panel } from "./panel.js";
 import { keyed } from "./patch.js";
+import { rejectionsCard } from "./rejections.js";
 import {
   age,
   bar,
@@ -28,19 +29,11 @@ import {
 const SLOW_MICROS = 100000;
 const FREQUENT_COUNT = 1000;
 
-/** Whether a shape filters or sorts by a field, which its text shows with or without quotes. */
-const usesField = ({ filter }, field) =>
-  filter.split(/[{,] ?/).some((part) => [field, JSON.stringify(field)].some((name) => part.startsWith(`${name}:`)));
-
-/** Returns the problems whose commands name a shape, and the index advice for its fields. */
 const problemsOf = (shape, problems = []) =>
-  problems.filter(
-    ({ namespaces, indexKey, command }) =>
-      namespaces?.includes(shape.ns) &&
-      (indexKey
-        ? usesField(shape, Object.keys(indexKey)[0])
-        : shape.queryShapeHash && command.includes(shape.queryShapeHash)),
-  );
+  problems.filter(({ queryShapeHashes }) => queryShapeHashes?.includes(shape.queryShapeHash));
+
+/** A shape has no count if only the later batches of its cursors fall into the period. */
+const mean = ({ totalMicros, count }) => (count > 0 ? micros(totalMicros / count) : "–");
 
 /** Shows what the cluster knows about the cost of a shape, with the commands that reduce it. */
 function advice(shape) {
@@ -67,7 +60,7 @@ function advice(shape) {
 }
 
 function generalAdvice({ command, count, totalMicros }) {
-  if (totalMicros / count < SLOW_MICROS) {
+  if (totalMicros / Math.max(1, count) < SLOW_MICROS) {
     return count < FREQUENT_COUNT
       ? "No problem was found."
       : "No problem was found. The cost comes from the count, so batch it or run it less often.";
@@ -82,7 +75,7 @@ function shapesCard(shapes) {
     keyed(shapeKey(shape), [
       [element("p", shape.ns), shapeLink(shape)],
       number(shape.count),
-      micros(shape.totalMicros / shape.count),
+      mean(shape),
       [micros(shape.totalMicros), bar([[shape.totalMicros / shapes[0].totalMicros, "var(--reads)"]])],
       advice(shape),
     ]),
@@ -94,7 +87,11 @@ function shapesCard(shapes) {
   );
 }
 
+const rejectionsPanel = (selects = () => true) =>
+  panel("Rejections", poll("clusterOverview"), ({ rejections }) => rejectionsCard(rejections.filter(selects)));
+
 export const queriesPage = () => [
+  rejectionsPanel(),
   panel("Query shapes", poll("clusterTraffic"), (reply) => [
     missingNote("The list omits", reply.missingRouters),
     shapesCard(reply.shapes),
@@ -116,7 +113,7 @@ function shapeCards(traffic, shape) {
     missingNote("These figures omit", traffic.missingRouters),
     tiles(
       tile("Count", number(shape.count), "last five to ten minutes"),
-      tile("Mean latency", micros(shape.totalMicros / shape.count), "without getMore"),
+      tile("Mean latency", mean(shape), "with all batches"),
       tile("Slowest", shape.maxMicros === undefined ? "–" : micros(shape.maxMicros), "one command"),
       tile(
         "Total time",
@@ -158,6 +155,7 @@ export function shapePage(wanted) {
     shapeKey(shape) === shapeKey({ ...wanted, queryShapeHash: wanted.queryShapeHash ?? shape.queryShapeHash });
   return [
     shapeHeading(wanted, poll("clusterOverview").reply?.collections),
+    rejectionsPanel(({ queryShapeHash }) => queryShapeHash === wanted.queryShapeHash),
     panel("Query shape", poll("clusterTraffic", { history: true }, { use: "history" }), (reply) =>
       shapeCards(reply, reply.shapes.find(matches)),
     ),

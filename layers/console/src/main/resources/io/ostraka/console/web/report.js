@@ -31,7 +31,11 @@ function ranking(candidates) {
   const rows = candidates
     .filter((candidate, rank) => rank < MAX_CANDIDATES || candidate.current)
     .map((candidate) => [
-      row(keyPattern(candidate.key), candidate.current && badge("current", "muted")),
+      row(
+        keyPattern(candidate.key),
+        candidate.current && badge("current", "muted"),
+        candidate.levelWithBest && badge("level with the first", "good"),
+      ),
       number(candidate.score),
       withClass(
         bar(

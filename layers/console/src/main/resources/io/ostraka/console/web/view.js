@@ -1,10 +1,10 @@
 // Elements and formats. Server data enters the page only as text nodes and properties, never as markup.
 import { choose, href, period, PERIODS } from "./address.js";
+import { poll } from "./feeds.js";
 import { keyed } from "./patch.js";
 
 const PALETTE = ["#3f83c9", "#2fa387", "#9a6ad6", "#d9a12b", "#d4649b", "#7f9c35", "#3bb0cc", "#a97a5a"];
 const COPIED_MILLIS = 2000;
-const colors = new Map();
 
 /** Creates an element from a selector such as "div.card". Children that are false or missing are skipped. */
 export function element(selector, ...children) {
@@ -21,10 +21,16 @@ export function styled(selector, style, title = "") {
   return node;
 }
 
-export function shardColor(name) {
-  if (!colors.has(name)) colors.set(name, PALETTE[colors.size % PALETTE.length]);
-  return colors.get(name);
+/** Returns a function that gives each name a color of its own. */
+function palette() {
+  const colors = new Map();
+  return (name) => {
+    if (!colors.has(name)) colors.set(name, PALETTE[colors.size % PALETTE.length]);
+    return colors.get(name);
+  };
 }
+export const shardColor = palette();
+export const hostColor = palette();
 
 export const sum = (items, value) => items.reduce((total, item) => total + value(item), 0);
 export const number = (value) =>
@@ -79,8 +85,15 @@ export const tile = (label, value, note, tone = "") =>
 /** A statement about the present, which a stale panel must not make. */
 export const verdict = (text) => [element("span.verdict", text), element("span.no-verdict", "Unknown")];
 export const tiles = (...children) => element("div.grid.tiles", children);
-export const missingNote = (subject, hosts) =>
-  hosts.length > 0 && element("p.warning", `${subject} ${hosts.join(", ")}: unreachable.`);
+
+/** Names a lost host in place of its router and members. */
+export function serverNames(addresses) {
+  const lost = poll("clusterOverview").latest?.hosts?.filter(({ reachable }) => !reachable) ?? [];
+  const hostOf = new Map(lost.flatMap(({ host, members }) => members.map(({ address }) => [address, host])));
+  return [...new Set(addresses.map((address) => hostOf.get(address) ?? address))];
+}
+export const missingNote = (subject, addresses) =>
+  addresses.length > 0 && element("p.warning", `${subject} ${serverNames(addresses).join(", ")}: unreachable.`);
 export const keyPattern = (key) =>
   element(
     "code",
@@ -138,13 +151,14 @@ export function command(text) {
   return keyed(text, Object.assign(element("div.command", code, copy), { update() {} }));
 }
 
-/** The chosen period applies to every page. */
-export function periodSelect() {
+/** The chosen period applies to every page. A zoom into the past names its own times, and ends with another choice. */
+export function periodSelect(zoomedTimes) {
   const options = [...PERIODS].map(([seconds, text]) => new Option(`Last ${text}`, seconds));
-  const select = Object.assign(element("select", options), { ariaLabel: "Period", value: period() });
+  if (zoomedTimes) options.unshift(Object.assign(new Option(zoomedTimes, ""), { disabled: true }));
+  const select = Object.assign(element("select", options), { ariaLabel: "Period", value: zoomedTimes ? "" : period() });
   select.onchange = () => choose({ period: select.value });
   select.update = ({ value }) => {
     if (select.value !== value) select.value = value;
   };
-  return select;
+  return keyed(zoomedTimes, select);
 }
