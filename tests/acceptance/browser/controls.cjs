@@ -68,6 +68,71 @@ async function heatMapWorksByKeyboard(page) {
   await screenshot(page, "day");
 }
 
+async function zoomFollowsTheClickedCell(page) {
+  await page.goto(`${url}#ns=d.c&period=60`);
+  const map = page.getByLabel("Heat map of writes");
+  await map.locator(".u-over").click({ position: { x: 300, y: 20 } });
+  const [, from, to] = (await map.locator(".readout").textContent()).match(/: (\S+) → (\S+)$/);
+  await nextRefresh(page, "keyHeatMap");
+  const { x, y, height } = await map.locator(".u-over").boundingBox();
+  await page.mouse.move(x + 300, y + height - 2, { steps: 5 });
+  await map.getByText("Zoom in").click();
+  await page.getByText("Zoom out").waitFor();
+  const label = (json) => JSON.parse(json).k.$numberInt ?? "MaxKey";
+  assert.deepEqual([label(fields(page).min), label(fields(page).max)], [from, to]);
+  assert.match(await page.getByLabel("Period").locator(":checked").textContent(), /^[\d:]+ to [\d:]+$/);
+  await screenshot(page, "zoomed");
+  await page.getByLabel("Period").selectOption("60");
+  await page.getByText("Zoom out").waitFor({ state: "detached" });
+
+  for (const zoom of ["min=%7B&max=1", "seconds=soon"]) {
+    await page.goto(`${url}#page=balancer`);
+    await page.goto(`${url}#ns=d.c&${zoom}`);
+    await page.getByText("The zoom in this link is malformed").waitFor();
+  }
+}
+
+async function reportOutlastsBack(page) {
+  await page.goto(`${url}#ns=d.c`);
+  await page.getByText("Compare shard keys").click();
+  await page.getByText("What decided the ranking").waitFor();
+  await page.getByRole("link", { name: "Members" }).click();
+  await page.getByText("Config servers").waitFor();
+  await page.goBack();
+  await page.getByText("What decided the ranking").waitFor({ timeout: 2000 });
+  await screenshot(page, "kept-report");
+}
+
+async function selectionOutlastsAChangeOfItsText(page) {
+  const age = page.getByText("Report as of");
+  await age.evaluate(({ firstChild }) => globalThis.getSelection().setBaseAndExtent(firstChild, 2, firstChild, 12));
+  await page.getByText(await age.textContent(), { exact: true }).waitFor({ state: "detached" });
+  assert.equal(await page.evaluate("getSelection().toString()"), "port as of");
+}
+
+async function healthIsUnknownUntilARestartedRouterReplies(page) {
+  await page.goto(`${url}#page=overview`);
+  await page.locator(".verdict").first().waitFor();
+  await (await nextRefresh(page, "clusterOverview")).finished();
+  await page.route(/clusterOverview/, () => {});
+  await page.route(/health\/live/, (route) => route.abort(), { times: 1 });
+  await page.getByText("No answer from the router").waitFor();
+  await page.getByText("No answer from the router").waitFor({ state: "detached" });
+  assert.ok(await page.getByText("Unknown", { exact: true }).isVisible());
+  await page.unrouteAll();
+  await page.reload();
+}
+
+async function emptyAndUnshardedCollectionsSaySo(page) {
+  await admin({ shardCollection: "d.empty", key: { k: 1 } });
+  await page.goto(`${url}#ns=d.empty`);
+  await page.getByText("all chunks are empty").waitFor();
+  await page.goto(`${url}#ns=d.held`);
+  await page.getByText("Collection 'd.held' is not sharded").waitFor();
+  await page.goto(`${url}#ns=d.none`);
+  await page.getByText("Collection 'd.none' does not exist").waitFor();
+}
+
 async function backRestoresTheScrollPosition(page) {
   await page.goto(`${url}#page=overview`);
   const link = page.locator(".card", { hasText: "Sharded collections" }).getByRole("link", { name: "d.c" });
@@ -135,6 +200,11 @@ withBrowser(async (browser) => {
     await copyButtonsKeepTheirCommands(desktop);
     await heatMapWorksByKeyboard(desktop);
     await backRestoresTheScrollPosition(desktop);
+    await zoomFollowsTheClickedCell(desktop);
+    await reportOutlastsBack(desktop);
+    await selectionOutlastsAChangeOfItsText(desktop);
+    await healthIsUnknownUntilARestartedRouterReplies(desktop);
+    await emptyAndUnshardedCollectionsSaySo(desktop);
     await desktop.close();
     const phone = await newPage({ viewport: { width: 390, height: 800 }, hasTouch: true });
     await pagesFitAPhone(phone);

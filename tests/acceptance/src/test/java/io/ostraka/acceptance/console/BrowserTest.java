@@ -7,8 +7,10 @@ import static org.junit.jupiter.api.Assumptions.assumeTrue;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.acceptance.support.Clients;
+import io.ostraka.acceptance.transport.TestAuthority;
 import io.ostraka.server.cli.Main;
 import io.ostraka.server.embedded.ClusterSettings;
+import io.ostraka.sharding.hosts.HostRow;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
@@ -51,6 +53,19 @@ class BrowserTest {
         arguments.addAll(ChildProcess.command(
                 ChildProcess.classPath(), Main.class.getName(), "cluster", "--shards", "2", "--data", data.toString()));
         run("outage", arguments.toArray(String[]::new));
+    }
+
+    @Test
+    @DisabledOnOs(OS.WINDOWS)
+    void threeHostsWithAccessControlAndTlsFailOneAfterAnother(@TempDir Path data) throws Exception {
+        TestAuthority authority = new TestAuthority(data);
+        List<String> arguments = new ArrayList<>(List.of(
+                data.toString(),
+                String.valueOf(ChildProcess.freePorts(3 * (HostRow.MAX_MEMBERS + 2))),
+                authority.file().toString(),
+                authority.issue(TestAuthority.MEMBER).file().toString()));
+        arguments.addAll(ChildProcess.command(ChildProcess.classPath(), Main.class.getName()));
+        run("hosts", arguments.toArray(String[]::new));
     }
 
     @Test
@@ -142,6 +157,28 @@ class BrowserTest {
     }
 
     @Test
+    void theTenantsPageShowsTheTenantOfAnOverload() throws IOException {
+        try (ConsoleCluster console = new ConsoleCluster(ClusterSettings.DEFAULT.withShards(1));
+                Incidents incidents = new Incidents(console.cluster.connectionString(0))) {
+            console.admin.run("{configureTenants: 'd', field: 'k'}");
+            MongoCollection<Document> events = incidents.connect("web").getCollection("events");
+            events.insertMany(documents(500, i -> i == 0 ? "quiet" : "<b>busy"));
+            incidents.repeat(
+                    4 * Runtime.getRuntime().availableProcessors() + 4,
+                    () -> events.find(Incidents.costlyFilter().append("k", "<b>busy"))
+                            .first());
+            console.awaitProblem("overload", "", () -> {});
+
+            visit(
+                    "overloading-tenant",
+                    console.http.url() + "#page=tenants",
+                    "overloads the cores",
+                    "of the time",
+                    "To reject it for this tenant only");
+        }
+    }
+
+    @Test
     void emptyClusterMarkupInNamesAndAShardDown() throws IOException {
         try (ConsoleCluster console = new ConsoleCluster(
                 ClusterSettings.DEFAULT.withShards(3).withChunkMegabytes(1).withAuthentication("secret"))) {
@@ -185,7 +222,7 @@ class BrowserTest {
             visit("down-collection", url, "click:d.<b>a&b#%</b>", "· unreachable", "Load figures omit");
             visit("down-operations", url + "#page=operations", "shard1 has no primary. No answer from");
             visit("down-members", url, "click:Members", "CPU and memory omit");
-            visit("missing", url + "#ns=d.none", "is not sharded");
+            visit("missing", url + "#ns=d.none", "does not exist", "absent:not sharded");
         }
     }
 

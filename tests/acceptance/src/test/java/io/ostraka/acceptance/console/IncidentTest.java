@@ -201,6 +201,8 @@ class IncidentTest {
 
             assertThat(problem.getString("title")).contains(ShellText.quote(Incidents.APPLICATION));
             assertThat(problem.getString("detail")).contains("d.events", "COLLSCAN");
+            assertThat(problem.getString("command"))
+                    .contains(problem.getList("queryShapeHashes", String.class).getFirst());
             follow(problem.getString("command"));
             for (Future<Boolean> scanner : scanners) {
                 assertThat(scanner.get(20, TimeUnit.SECONDS)).isTrue();

@@ -376,8 +376,8 @@ class MonitorCommandsTest {
             delimiter = '|',
             value = {
                 "{chunkMap: 1}|14",
-                "{chunkMap: 'd.none'}|118",
-                "{keyHeatMap: 'none.none'}|118",
+                "{chunkMap: 'd.none'}|26",
+                "{keyHeatMap: 'none.none'}|26",
                 "{keyHeatMap: 'd.c', seconds: 9}|2",
                 "{keyHeatMap: 'd.c', seconds: 86401}|2",
                 "{clusterOverview: 1, x: 1}|40415",

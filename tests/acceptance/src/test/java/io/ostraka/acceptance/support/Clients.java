@@ -17,7 +17,7 @@ public final class Clients {
     /** What a client printed. */
     public record Ran(int exitCode, String output) {}
 
-    private static final long MINUTES_MAX = 5;
+    private static final long MINUTES_MAX = 10;
 
     private Clients() {}
 
@@ -89,6 +89,7 @@ public final class Clients {
             CompletableFuture<String> output = new CompletableFuture<>();
             Thread.ofVirtual().start(() -> output.complete(read(process)));
             if (!process.waitFor(MINUTES_MAX, TimeUnit.MINUTES)) {
+                process.descendants().forEach(ProcessHandle::destroyForcibly);
                 process.destroyForcibly();
                 throw new AssertionError(command + " did not end: " + output.join());
             }
