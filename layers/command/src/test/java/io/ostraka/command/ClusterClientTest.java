@@ -22,6 +22,7 @@ import java.util.concurrent.Executors;
 import java.util.concurrent.ForkJoinPool;
 import java.util.concurrent.Future;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicInteger;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.params.ParameterizedTest;
@@ -139,8 +140,12 @@ class ClusterClientTest {
                 RawDocument request = EchoServer.bson("{wait: 'g" + i + "'}");
                 answers.add(
                         threads.submit(() -> client.run(echo.address(), "db", request, EchoServer.operation(30_000))));
+                // The second connection is opened only once the first is busy.
+                if (i == 0) {
+                    echo.entered.acquire();
+                }
             }
-            echo.entered.acquire(requests);
+            echo.entered.acquire(requests - 1);
             assertThat(client.connections()).containsEntry(echo.address(), new ClusterClient.Connections(2, 0, 2, 0));
             for (int i = requests - 1; i >= 0; i--) {
                 echo.gates
@@ -197,6 +202,32 @@ class ClusterClientTest {
                     .isInstanceOfSatisfying(
                             CommandException.class,
                             error -> assertThat(error.code()).isEqualTo(ErrorCode.MAX_TIME_MS_EXPIRED));
+        }
+    }
+
+    @Test
+    void requestsThatTimeOutShareOneHandshakeAndLetItContinue() throws Exception {
+        try (EchoServer echo = new EchoServer();
+                Acceptor silent = echo.sockets.listen("127.0.0.1", 0)) {
+            AtomicInteger attempts = new AtomicInteger();
+            Transport counting = (address, within) -> {
+                attempts.incrementAndGet();
+                return echo.sockets.connect(address, within);
+            };
+            String address = "127.0.0.1:" + silent.port();
+            try (ClusterClient client = echo.client(counting, EchoServer.KEY)) {
+                for (int i = 0; i < 10; i++) {
+                    assertThatThrownBy(() ->
+                                    client.run(address, "db", EchoServer.bson("{echo: 1}"), EchoServer.operation(10)))
+                            .isInstanceOf(CommandException.class);
+                }
+                try (var accepted = silent.accept()) {
+                    assertThat(accepted.receive()).isNotEmpty();
+                    // A second attempt starts only if the first is overdue.
+                    assertThat(attempts).hasValueBetween(1, 2);
+                    assertThat(client.connections().get(address).refreshing()).isPositive();
+                }
+            }
         }
     }
 

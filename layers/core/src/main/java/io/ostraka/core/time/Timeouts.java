@@ -83,6 +83,10 @@ public enum Timeouts {
             "A remote client's next request, before a required login",
             "The connection is closed"),
     CONNECT(Period.FIVE_SECONDS, "A connection to another process", "`HostUnreachable`"),
+    HANDSHAKE(
+            Period.HALF_MINUTE,
+            "A TLS handshake, or one step of the login between servers. It continues after the request that needed it has failed.",
+            "The connection is closed"),
     HEARTBEAT(
             Period.THREE_SECONDS,
             "A silent process's reply to a heartbeat. A process that replies to heartbeats can take any time for a request.",

@@ -80,7 +80,6 @@ public final class ClusterClient implements AutoCloseable {
 
     private final WaitTimes waits;
     private final Parts parts;
-    private final ReaderThreads readers;
     private final Peers peers;
     private final AtomicBoolean closed;
     private final AtomicBoolean forbidsScripts;
@@ -89,7 +88,7 @@ public final class ClusterClient implements AutoCloseable {
 
     public ClusterClient(Parts parts) {
         this.parts = parts;
-        this.readers = new ReaderThreads(parts.limits().platformReaders());
+        ReaderThreads readers = new ReaderThreads(parts.limits().platformReaders());
         waits = new WaitTimes();
         peers = new Peers(address -> new Peer(address, parts, readers, waits), parts.clock());
         closed = new AtomicBoolean();
@@ -100,7 +99,6 @@ public final class ClusterClient implements AutoCloseable {
 
     private ClusterClient(ClusterClient shared, String replicaSet, Optional<BsonValue> replicaSetId) {
         parts = shared.parts;
-        readers = shared.readers;
         waits = shared.waits;
         peers = shared.peers;
         closed = shared.closed;
@@ -357,8 +355,7 @@ public final class ClusterClient implements AutoCloseable {
     public OrderedConnection connectOrdered(String address) {
         Deadline never = Deadline.never(parts.clock());
         return new OrderedConnection(
-                PeerConnection.connect(address, parts, readers, never, true),
-                command -> dressed("admin", command, never, User.CLUSTER, _ -> {}));
+                peer(address).connectOrdered(), command -> dressed("admin", command, never, User.CLUSTER, _ -> {}));
     }
 
     /** Closes the cursor of a reply that will not be used. */

@@ -8,6 +8,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
 import io.ostraka.wire.message.FrameEncoder;
@@ -84,7 +85,7 @@ final class ExclusiveConnection {
         Duration within = parts.limits().connects();
         ExclusiveConnection connection =
                 new ExclusiveConnection(address, parts.transport().connect(address, within), beside, transfers, parts);
-        Deadline deadline = Deadline.in(parts.clock(), within.toMillis());
+        Deadline deadline = Deadline.in(parts.clock(), Timeouts.HANDSHAKE.millis());
         try {
             connection.nonce = ClientHandshake.shakeHands(
                     address,

@@ -6,6 +6,7 @@ import java.util.Deque;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentLinkedDeque;
 import java.util.concurrent.TimeUnit;
+import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -29,6 +30,9 @@ final class ExclusiveConnections {
     private final Deque<ExclusiveConnection> idle = new ConcurrentLinkedDeque<>();
     /** Those that stand or are being made. */
     private final AtomicInteger count = new AtomicInteger();
+
+    /** A slow process keeps all connections busy, and must not get a handshake for each waiting request. */
+    private final AtomicBoolean connecting = new AtomicBoolean();
 
     private final AtomicInteger created = new AtomicInteger();
     /** Where one was refused, the next is not tried before. */
@@ -60,7 +64,8 @@ final class ExclusiveConnections {
                 && !closed
                 && (now > 0 || isUsedOften())
                 && parts.clock().nanos() - triesFrom >= 0
-                && count.compareAndSet(now, now + 1)) {
+                && connecting.compareAndSet(false, true)) {
+            count.incrementAndGet();
             Thread.ofVirtual().name("connects to " + address).start(() -> make(beside));
         }
         return Optional.empty();
@@ -84,6 +89,8 @@ final class ExclusiveConnections {
             triesFrom = parts.clock().nanos() + RESTS_NANOS;
             count.decrementAndGet();
             LOG.debug("no further connection to {}", address, failed);
+        } finally {
+            connecting.set(false);
         }
     }
 

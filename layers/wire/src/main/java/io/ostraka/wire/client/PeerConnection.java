@@ -8,7 +8,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
-import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.FrameDecoder;
@@ -20,14 +20,12 @@ import io.ostraka.wire.transport.Link;
 import io.ostraka.wire.transport.ReaderThreads;
 import java.io.IOException;
 import java.net.ConnectException;
-import java.time.Duration;
 import java.util.List;
 import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.ExecutionException;
 import java.util.concurrent.TimeUnit;
-import java.util.concurrent.TimeoutException;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.locks.ReentrantLock;
@@ -58,12 +56,10 @@ final class PeerConnection {
     }
 
     /** Connects and proves on both ends that they have the cluster's key. The other end runs the requests of an {@code ordered} connection one by one. */
-    static PeerConnection connect(
-            String address, ClusterClient.Parts parts, ReaderThreads readers, Deadline deadline, boolean ordered) {
-        Deadline connects = deadline.atMost(parts.limits().connects().toMillis());
+    static PeerConnection connect(String address, ClusterClient.Parts parts, ReaderThreads readers, boolean ordered) {
         Link link;
         try {
-            link = parts.transport().connect(address, Duration.ofNanos(Math.max(1_000_000, connects.nanosLeft())));
+            link = parts.transport().connect(address, parts.limits().connects());
         } catch (ConnectException refused) {
             throw HOST_UNREACHABLE.because("%s %s: %s", NOT_CONNECTED, address, NOBODY_LISTENS);
         } catch (IOException failed) {
@@ -73,7 +69,7 @@ final class PeerConnection {
         readers.start("answers from " + address, connection::read);
         try {
             byte[] unused =
-                    ClientHandshake.shakeHands(address, parts, ordered, body -> connection.await(body, connects));
+                    ClientHandshake.shakeHands(address, parts, ordered, body -> connection.await(body, parts.clock()));
             return connection;
         } catch (RuntimeException failed) {
             connection.close();
@@ -81,16 +77,19 @@ final class PeerConnection {
         }
     }
 
-    private RawDocument await(RawDocument body, Deadline deadline) {
+    /** Runs one step of the handshake. Each has its own limit, so a handshake that makes progress finishes. */
+    private RawDocument await(RawDocument body, Clock clock) {
         try {
-            return ClusterClient.checked(send(body, Map.of()).answer().get(deadline.nanosLeft(), TimeUnit.NANOSECONDS));
+            CompletableFuture<RawDocument> reply = send(body, Map.of()).answer();
+            if (!clock.await(reply, Timeouts.HANDSHAKE.nanos())) {
+                throw NETWORK_TIMEOUT.because("%s did not reply in time", address);
+            }
+            return ClusterClient.checked(reply.get());
         } catch (ExecutionException failed) {
             if (failed.getCause() instanceof CommandException known) {
                 throw known;
             }
             throw new IllegalStateException(failed);
-        } catch (TimeoutException late) {
-            throw NETWORK_TIMEOUT.because("%s did not reply in time", address);
         } catch (InterruptedException interrupted) {
             Thread.currentThread().interrupt();
             throw INTERRUPTED.because("The thread of the operation received an interrupt");

@@ -165,7 +165,7 @@ final class ServerConnection {
                                 link.remote(),
                                 source));
             }
-            link.negotiate().ifPresent(client.connection()::setCertificateSubject);
+            limits.negotiate(link).ifPresent(client.connection()::setCertificateSubject);
             client.connection().setServerName(link.serverName());
             boolean open = true;
             while (open) {

@@ -24,6 +24,7 @@ final class UnauthenticatedLimits {
     private volatile long idleSince;
     private volatile long lastActivity;
     private volatile boolean receivedAny;
+    private volatile boolean negotiating;
 
     UnauthenticatedLimits(boolean enforced, Clock clock) {
         this.enforced = enforced;
@@ -39,6 +40,15 @@ final class UnauthenticatedLimits {
 
     boolean applyTo(Client client) {
         return enforced && !client.ofCluster() && !client.connection().isAuthenticated();
+    }
+
+    /** Runs the TLS handshake, if any. A busy server needs long for its own part, which must not count against the first request. */
+    Optional<String> negotiate(Link link) throws IOException {
+        negotiating = true;
+        Optional<String> subject = link.negotiate();
+        idleSince = clock.nanos() | 1;
+        negotiating = false;
+        return subject;
     }
 
     /** Reads the client's next request, or returns empty when it has closed. */
@@ -59,6 +69,9 @@ final class UnauthenticatedLimits {
     boolean hasTimedOut(Link link, Client client) {
         if (!applyTo(client)) {
             return false;
+        }
+        if (negotiating) {
+            return exceeds(idleSince, Timeouts.HANDSHAKE.nanos());
         }
         // An operator's shell may stay idle under the localhost exception.
         boolean local = !client.connection().isProxied()

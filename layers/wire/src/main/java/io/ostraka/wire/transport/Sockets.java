@@ -1,6 +1,7 @@
 package io.ostraka.wire.transport;
 
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.tls.Tls;
 import java.io.IOException;
 import java.net.InetAddress;
@@ -51,7 +52,7 @@ public final class Sockets implements Transport {
             int timeoutMillis = Math.clamp(within.toMillis(), 1, Integer.MAX_VALUE);
             socket.connect(new InetSocketAddress(bareHost(HostAddresses.target(address)), port), timeoutMillis);
             SocketLink link = new SocketLink(socket, bounds, clock, tls);
-            link.negotiateAsClient(bareHost(HostAddresses.origin(address)), timeoutMillis);
+            link.negotiateAsClient(bareHost(HostAddresses.origin(address)), (int) Timeouts.HANDSHAKE.millis());
             return link;
         } catch (IOException | RuntimeException failed) {
             socket.close();

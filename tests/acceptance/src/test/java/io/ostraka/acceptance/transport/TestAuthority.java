@@ -83,7 +83,7 @@ public final class TestAuthority {
         return issue(subject, "127.0.0.1", "EC", UNTIL);
     }
 
-    Issued issue(String subject, String address, String algorithm) throws Exception {
+    public Issued issue(String subject, String address, String algorithm) throws Exception {
         return issue(subject, address, algorithm, UNTIL);
     }
 
