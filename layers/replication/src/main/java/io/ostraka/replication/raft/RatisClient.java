@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.replication.raft.patch.Handover;
 import java.io.IOException;
 import java.util.List;
 import java.util.Optional;
@@ -100,13 +101,15 @@ final class RatisClient {
     }
 
     CompletableFuture<Void> transferLeadership(Optional<UUID> to, long timeoutMillis) {
-        return call(id -> server.transferLeadershipAsync(new TransferLeadershipRequest(
-                client,
-                server.getId(),
-                group,
-                id,
-                to.map(member -> RaftPeerId.valueOf(member.toString())).orElse(null),
-                timeoutMillis)));
+        return call(id -> Handover.start(
+                server,
+                new TransferLeadershipRequest(
+                        client,
+                        server.getId(),
+                        group,
+                        id,
+                        to.map(member -> RaftPeerId.valueOf(member.toString())).orElse(null),
+                        timeoutMillis)));
     }
 
     private CompletableFuture<Void> call(Call call) {

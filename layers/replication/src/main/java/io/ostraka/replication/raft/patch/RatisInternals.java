@@ -44,6 +44,8 @@ public final class RatisInternals {
     private static final Class<?> STAGING = type("impl.LeaderStateImpl$ConfigurationStagingState");
     private static final Class<?> PROGRESS = type("impl.LeaderStateImpl$BootStrapProgress");
     private static final Class<?> TIMER = type("impl.FollowerState");
+    private static final Class<?> TRANSFER = type("impl.TransferLeadership");
+    private static final Class<?> TRANSFER_REQUEST = type("impl.TransferLeadership$PendingRequest");
     private static final Class<?> CONFIGURATIONS = type("impl.ConfigurationManager");
     private static final Class<?> META_FILE = type("storage.RaftStorageImpl$MetaFile");
     private static final Class<?> SEGMENTED_LOG = type("raftlog.segmented.SegmentedRaftLog");
@@ -91,6 +93,11 @@ public final class RatisInternals {
 
     private static final MethodHandle GET_EXECUTOR = method(SERVER, ExecutorService.class, "getServerExecutor");
     private static final MethodHandle SET_EXECUTOR = finalSetter(SERVER, ExecutorService.class, "serverExecutor");
+
+    private static final VarHandle SERVER_TRANSFER = field(SERVER, TRANSFER, "transferLeadership");
+    private static final VarHandle PENDING_TRANSFER = reference(TRANSFER, TRANSFER_REQUEST, "pending");
+    private static final MethodHandle GET_TRANSFER_REPLY =
+            method(TRANSFER_REQUEST, CompletableFuture.class, "getReplyFuture");
 
     private RatisInternals() {}
 
@@ -183,6 +190,18 @@ public final class RatisInternals {
             call(FAIL_STAGING, staging, NO_PROGRESS);
         }
         return staging != null;
+    }
+
+    /** Removes the pending handover if it has already ended. */
+    @SuppressWarnings("unchecked") // Only null is stored.
+    static void clearEndedHandover(RaftServer.Division division) throws IOException {
+        var pending = (AtomicReference<@Nullable Object>) PENDING_TRANSFER.get(SERVER_TRANSFER.get(division));
+        Object request = pending.get();
+        if (request != null
+                && call(GET_TRANSFER_REPLY, request) instanceof CompletableFuture<?> reply
+                && reply.isDone()) {
+            pending.compareAndSet(request, null);
+        }
     }
 
     /** Returns the thread that evicts log segments from the cache. */

@@ -18,9 +18,17 @@ import java.util.List;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.LockSupport;
+import org.apache.ratis.protocol.ClientId;
+import org.apache.ratis.protocol.Message;
+import org.apache.ratis.protocol.RaftClientReply;
+import org.apache.ratis.protocol.RaftClientRequest;
 import org.apache.ratis.protocol.RaftPeer;
+import org.apache.ratis.protocol.RaftPeerId;
+import org.apache.ratis.protocol.TransferLeadershipRequest;
+import org.apache.ratis.protocol.exceptions.LeaderSteppingDownException;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.LogProtoUtils;
+import org.apache.ratis.thirdparty.com.google.common.util.concurrent.MoreExecutors;
 import org.junit.jupiter.api.Test;
 
 class ElectionDefectsTest extends RatisDefects {
@@ -186,5 +194,47 @@ class ElectionDefectsTest extends RatisDefects {
     void aHigherPriorityRejectsACandidateWithTheSameLog() throws IOException {
         follow(RaftPeer.newBuilder(voter(self)).setPriority(1).build(), voter(B), voter(C));
         assertThat(ratis.vote(C, 2, 0).getServerReply().getSuccess()).isFalse();
+    }
+
+    /** {@link Handover} */
+    @Test
+    void aHandoverThatFailsAtOnceStaysPending() throws IOException {
+        leadWithASuccessorThatFailsAtOnce();
+        assertThat(ratis.server.transferLeadership(handoverTo(B)).getException())
+                .hasMessageContaining("COMPLETED_EXCEPTIONALLY");
+        assertThat(write().getException()).isInstanceOf(LeaderSteppingDownException.class);
+    }
+
+    @Test
+    void theCorrectedHandoverLetsWritesContinue() throws IOException {
+        leadWithASuccessorThatFailsAtOnce();
+        assertThat(Handover.start(ratis.server, handoverTo(B)).join().getException())
+                .hasMessageContaining("COMPLETED_EXCEPTIONALLY");
+        assertThat(write().getException()).isNull();
+    }
+
+    private void leadWithASuccessorThatFailsAtOnce() throws IOException {
+        ratis.lead();
+        assertThat(ratis.setMembers(List.of(voter(self), voter(B)), List.of())
+                        .join()
+                        .isSuccess())
+                .isTrue();
+        await(() -> ratis.division.getInfo().getFollowerMatchIndices()[0]
+                == ratis.division.getRaftLog().getNextIndex() - 1);
+        RatisInternals.wrapExecutor(ratis.division, _ -> MoreExecutors.newDirectExecutorService());
+    }
+
+    private TransferLeadershipRequest handoverTo(RaftPeerId successor) {
+        return new TransferLeadershipRequest(ClientId.randomId(), self, ratis.group, 1, successor, 60_000);
+    }
+
+    private RaftClientReply write() throws IOException {
+        return ratis.server.submitClientRequest(RaftClientRequest.newBuilder()
+                .setClientId(ClientId.randomId())
+                .setServerId(self)
+                .setGroupId(ratis.group)
+                .setMessage(Message.valueOf("write"))
+                .setType(RaftClientRequest.writeRequestType())
+                .build());
     }
 }
