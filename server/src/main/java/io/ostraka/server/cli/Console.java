@@ -2,7 +2,6 @@ package io.ostraka.server.cli;
 
 import io.ostraka.core.Allowed;
 import io.ostraka.core.time.Clock;
-import io.ostraka.server.process.SpareCarriers;
 import io.ostraka.server.process.Watchdog;
 import java.io.PrintStream;
 import java.lang.reflect.Proxy;
@@ -109,7 +108,7 @@ final class Console {
         Thread unused = Thread.ofPlatform()
                 .daemon()
                 .name("watchdog")
-                .start(new Watchdog(new SpareCarriers()::startProbe, Clock.SYSTEM, this::abort));
+                .start(new Watchdog(Thread::startVirtualThread, Clock.SYSTEM, this::abort));
     }
 
     /** Asks for the end. */

@@ -7,6 +7,7 @@ import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.Spelling;
 import io.ostraka.server.process.Carriers;
+import io.ostraka.server.process.SpareCarriers;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
 import io.ostraka.storage.StorageFailure;
@@ -54,6 +55,7 @@ public final class Main {
             console.exit(ExitCode.FAILED);
         }
         String command = arguments.length == 0 ? "help" : arguments[0];
+        SpareCarriers.acquire();
         List<String> rest = Arrays.asList(arguments).subList(Math.min(1, arguments.length), arguments.length);
         try {
             ExitCode code = run(console, command, rest);

@@ -25,6 +25,7 @@ final class Training {
     private Training() {}
 
     static ExitCode run(Console console) {
+        console.abortOnFatalErrors();
         console.abortAfter(LIMIT, "The training run did not end within " + LIMIT.toMinutes() + " minutes");
         train(console, () -> {
                     long end = Clock.SYSTEM.nanos() + DURATION.toNanos();

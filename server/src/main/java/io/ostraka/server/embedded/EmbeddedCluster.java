@@ -16,6 +16,7 @@ import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.server.process.RoleOptions;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.ServerGroup;
+import io.ostraka.server.process.SpareCarriers;
 import io.ostraka.server.process.StartParameters;
 import io.ostraka.server.process.StartRefused;
 import io.ostraka.sharding.config.balancer.Balancer;
@@ -103,6 +104,7 @@ public final class EmbeddedCluster implements AutoCloseable {
                         ? StorageResources.openUnsynced(StorageLimits.forCache(settings.memoryBytes()))
                         : StorageResources.open(StorageLimits.forCache(settings.memoryBytes())));
         routers = servers.routers();
+        SpareCarriers.acquire();
     }
 
     /** Starts the smallest cluster that spreads data: {@link ClusterSettings#DEFAULT}. */
@@ -441,9 +443,13 @@ public final class EmbeddedCluster implements AutoCloseable {
             return;
         }
         closed = true;
-        faults.close();
-        servers.close();
-        folder.close();
+        try {
+            faults.close();
+            servers.close();
+            folder.close();
+        } finally {
+            SpareCarriers.release();
+        }
     }
 
     /** Returns the members, which keep running. */

@@ -10,6 +10,7 @@ import java.lang.management.ManagementFactory;
 import java.lang.ref.Reference;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.Executor;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
@@ -29,6 +30,7 @@ public final class Watchdog implements Runnable {
     /** Checks are counted, not timed, so that a suspended process or a long GC pause is one missed check. */
     private static final int MAX_MISSED_CHECKS = 60;
 
+    private static final long DUMP_TIMEOUT_NANOS = 10_000_000_000L;
     private static final int MAX_FULL_HEAP_CHECKS = 5;
     private static final int PROBE_CHUNK_BYTES = 64 << 10;
 
@@ -51,13 +53,26 @@ public final class Watchdog implements Runnable {
             clock.pause(INTERVAL_NANOS);
             checkHeap();
         }
+        // The dump needs new classes and the log, and the stalled threads may hold the locks of both.
+        CompletableFuture<Boolean> logged = new CompletableFuture<>();
         try {
-            logThreadDump();
-        } catch (IOException e) {
-            LogEvent.log(LOG.atError(), 20_000_042, "Cannot write a thread dump", e);
+            var _ = Thread.ofPlatform().daemon().name("thread-dump").start(() -> logged.complete(tryToLogThreadDump()));
+            var _ = Clock.SYSTEM.await(logged, DUMP_TIMEOUT_NANOS);
+        } catch (InterruptedException _) {
+            Thread.currentThread().interrupt();
         } finally {
             onStall.accept(
                     new IllegalStateException("No virtual thread has run for " + MAX_MISSED_CHECKS + " seconds"));
+        }
+    }
+
+    private static boolean tryToLogThreadDump() {
+        try {
+            logThreadDump();
+            return true;
+        } catch (IOException e) {
+            LogEvent.log(LOG.atError(), 20_000_042, "Cannot write a thread dump", e);
+            return false;
         }
     }
 

@@ -286,7 +286,7 @@ class StructureTest {
                 "Async|LocalLog|RecordPrefetcher|RecordFetcher|UninterruptibleCalls|Threads|HttpEndpoint|SearchCodec";
         // These start, watch or stop a JVM, before its runner exists or when the runner may be stuck.
         String lifecycle =
-                "Console|FatalExit|SpareCarriers|ClusterController|EmbeddedCluster|ParallelShutdown|TrainingWorkload";
+                "Console|FatalExit|SpareCarriers|Watchdog|ClusterController|EmbeddedCluster|ParallelShutdown|TrainingWorkload";
         return noClasses()
                 .that()
                 .resideOutsideOfPackages(
