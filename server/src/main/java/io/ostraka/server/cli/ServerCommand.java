@@ -104,6 +104,10 @@ final class ServerCommand {
             settings.listenAddresses()
                     .requireLoopback(program.equals("mongod") ? "Use --auth or --keyFile" : "Use --keyFile");
         }
+        Optional<String> exposed = settings.listenAddresses().exposed();
+        if (settings.host().isPresent() && exposed.isPresent()) {
+            settings.security().requireSafeBeyondLoopback("listen on " + exposed.get());
+        }
         return settings.fork() && !Fork.isChild(console)
                 ? new Fork(console).run(forkCommand)
                 : serve(settings, arguments, dataCheck);

@@ -5,12 +5,14 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.LocalConnection;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.server.process.MemberProcess;
+import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
@@ -42,7 +44,14 @@ final class ClusterInit {
     /** The internal command. Its reply has, in {@link #JOINING}, the number of hosts that are expected in the cluster. */
     static final String COMMAND = "_ostrakaInit";
 
-    static final String PASSWORD = "pwd";
+    /**
+     * The root user's SCRAM credentials, by mechanism; the password itself never leaves {@code init}. If they are empty, the reply has
+     * the iteration count for each mechanism in {@link #ITERATIONS}, and the command must be repeated.
+     */
+    static final String CREDENTIALS = "credentials";
+
+    static final String ITERATIONS = "iterations";
+    static final String ROOT = "root";
     static final String ABSENT_HOSTS = "absentHosts";
     static final String JOINING = "joining";
     static final String CONFIG_SET = "config";
@@ -50,12 +59,12 @@ final class ClusterInit {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     private static final Duration POLL_INTERVAL = Duration.ofMillis(20);
 
-    private record Request(Optional<String> password, List<String> absentHosts) {
+    private record Request(Optional<RawDocument> credentials, List<String> absentHosts) {
         static Request parse(Fields fields) {
             List<String> absent = fields.array(ABSENT_HOSTS).stream()
                     .map(address -> address.asString().getValue())
                     .toList();
-            return new Request(fields.string(PASSWORD), absent);
+            return new Request(fields.document(CREDENTIALS), absent);
         }
     }
 
@@ -137,12 +146,12 @@ final class ClusterInit {
     }
 
     private BsonDocument run(Request request, Operation operation) {
-        Optional<String> password = request.password();
+        Optional<BsonDocument> credentials = request.credentials().map(RawDocument::toBson);
         HostFile file = host.directory().file();
         if (file.cluster() != null && !file.initializing()) {
             throw ErrorCode.ALREADY_INITIALIZED.because("Host %s already belongs to a cluster.", file.address());
         }
-        if (host.settings().process().security().authorization() && password.isEmpty()) {
+        if (host.settings().process().security().authorization() && credentials.isEmpty()) {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Host %s has access control, so init needs --rootPasswordFile.", file.address());
         }
@@ -162,7 +171,14 @@ final class ClusterInit {
         }
         host.startStoredMembers();
         MemberProcess config = awaitConfigServer(operation);
-        password.ifPresent(text -> createRoot(config, text));
+        if (credentials.isPresent()) {
+            LocalConnection local = new LocalConnection(config.monitored().dispatcher(), Client.INTERNAL);
+            BsonDocument iterations = createRoot(local);
+            if (!credentials.get().keySet().equals(iterations.keySet())) {
+                return new BsonDocument(ITERATIONS, iterations);
+            }
+            setRootCredentials(local, credentials.get());
+        }
         host.directory()
                 .update(current -> current.inCluster(
                         Objects.requireNonNull(current.cluster()),
@@ -243,15 +259,33 @@ final class ClusterInit {
         return member.running().orElseThrow();
     }
 
-    private static void createRoot(MemberProcess config, String password) {
-        LocalConnection local = new LocalConnection(config.monitored().dispatcher(), Client.INTERNAL);
-        boolean exists = !local.run("admin", new Document("usersInfo", "root"))
-                .getArray("users")
-                .isEmpty();
+    /** Creates the user with a password that nobody knows, and returns the iteration counts that the server has chosen. */
+    private static BsonDocument createRoot(LocalConnection local) {
+        Document describe = new Document("usersInfo", ROOT).append("showCredentials", true);
+        boolean exists = !local.run("admin", describe).getArray("users").isEmpty();
         var _ = local.run(
                 "admin",
-                new Document(exists ? "updateUser" : "createUser", "root")
-                        .append("pwd", password)
+                new Document(exists ? "updateUser" : "createUser", ROOT)
+                        .append("pwd", SecuritySettings.randomSecret())
                         .append("roles", List.of("root")));
+        BsonDocument iterations = new BsonDocument();
+        local.run("admin", describe)
+                .getArray("users")
+                .getFirst()
+                .asDocument()
+                .getDocument(CREDENTIALS)
+                .forEach((mechanism, stored) ->
+                        iterations.put(mechanism, stored.asDocument().get("iterationCount")));
+        return iterations;
+    }
+
+    private static void setRootCredentials(LocalConnection local, BsonDocument credentials) {
+        Document update = new Document("q", new Document("_id", "admin." + ROOT))
+                .append("u", new Document("$set", new Document(CREDENTIALS, credentials)));
+        BsonDocument reply =
+                local.run("admin", new Document("update", "system.users").append("updates", List.of(update)));
+        if (reply.containsKey("writeErrors") || reply.getNumber("n").intValue() != 1) {
+            throw ErrorCode.OPERATION_FAILED.because("Cannot store the password of the user root. Repeat init.");
+        }
     }
 }

@@ -6,6 +6,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.security.user.Scram;
 import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.wire.client.ClientLimits;
@@ -45,7 +46,7 @@ public record InitClient(
     /** A shorter wait is usual when a script has just started the hosts, so it is not reported. */
     private static final long QUIET_MILLIS = 3_000;
 
-    /** A busy host can need longer for a handshake than servers allow each other. */
+    /** A busy host can need longer to reply than servers allow each other. */
     private static final ClientLimits LIMITS = ClientLimits.DEFAULT.withTimeouts(DEFAULT_PATIENCE);
 
     public InitClient(String host, SecuritySettings security, Optional<String> rootPassword) {
@@ -62,18 +63,38 @@ public record InitClient(
         try (ClusterClient client = security.newClient(LIMITS)) {
             awaitHost(client, waiting);
             BsonDocument command = new BsonDocument(ClusterInit.COMMAND, new BsonInt32(1));
-            rootPassword.ifPresent(password -> command.append(ClusterInit.PASSWORD, new BsonString(password)));
+            rootPassword.ifPresent(_ -> command.append(ClusterInit.CREDENTIALS, new BsonDocument()));
             if (!absentHosts.isEmpty()) {
                 command.append(
                         ClusterInit.ABSENT_HOSTS,
                         new BsonArray(absentHosts.stream().map(BsonString::new).toList()));
             }
-            BsonDocument reply = retry(
-                    () -> call(client, command),
-                    error -> error.code() == ErrorCode.NODE_NOT_FOUND || ClusterClient.wasNotSent(error),
-                    _ -> waiting.accept("Waiting for the other hosts of --join."));
+            BsonDocument reply = request(client, command, waiting);
+            if (reply.get(ClusterInit.ITERATIONS) instanceof BsonDocument iterations) {
+                reply = request(client, command.append(ClusterInit.CREDENTIALS, credentials(iterations)), waiting);
+            }
             return awaitSettled(client, reply.getInt32(ClusterInit.JOINING).getValue());
         }
+    }
+
+    private BsonDocument request(ClusterClient client, BsonDocument command, Consumer<String> waiting) {
+        return retry(
+                () -> call(client, command),
+                error -> error.code() == ErrorCode.NODE_NOT_FOUND || ClusterClient.wasNotSent(error),
+                _ -> waiting.accept("Waiting for the other hosts of --join."));
+    }
+
+    private BsonDocument credentials(BsonDocument iterations) {
+        BsonDocument credentials = new BsonDocument();
+        iterations.forEach((mechanism, count) -> credentials.put(
+                mechanism,
+                Scram.named(mechanism)
+                        .orElseThrow()
+                        .credential(
+                                ClusterInit.ROOT,
+                                rootPassword.orElseThrow(),
+                                count.asNumber().intValue())));
+        return credentials;
     }
 
     /** A script runs init right after starting the hosts. */

@@ -1,6 +1,8 @@
 package io.ostraka.server.options;
 
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.TextFiles;
+import io.ostraka.security.user.Scram;
 import io.ostraka.server.process.SelfAssembly;
 import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
@@ -115,9 +117,24 @@ public final class AssemblyOptions {
                 throw new OptionError(
                         "--rootPasswordFile " + file + " must be UTF-8 text without tabs or other control characters.");
             }
-            return lines.getFirst();
+            return checkUsable(file, lines.getFirst());
         } catch (IOException e) {
             throw new OptionError("--rootPasswordFile " + file + " cannot be read: " + e);
         }
+    }
+
+    private static String checkUsable(Path file, String password) {
+        if (!password.equals(password.strip())) {
+            throw new OptionError(
+                    "--rootPasswordFile " + file + " has spaces before or after the password. Remove them.");
+        }
+        try {
+            var _ = Scram.SHA_256.prepare("root", password);
+        } catch (CommandException e) {
+            throw new OptionError("--rootPasswordFile " + file
+                    + " has a password with which drivers cannot log in, such as one with an emoji. " + e.getMessage()
+                    + ".");
+        }
+        return password;
     }
 }

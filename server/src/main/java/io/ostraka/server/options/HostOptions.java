@@ -78,7 +78,7 @@ public record HostOptions(String address, List<String> join, HostProfile profile
     }
 
     /** A list in a YAML file gives several values. */
-    private static List<String> list(Given given, String flag) {
+    static List<String> list(Given given, String flag) {
         return given.values(flag).stream()
                 .flatMap(text -> AssemblyOptions.split(given.source(flag), text).stream())
                 .distinct()

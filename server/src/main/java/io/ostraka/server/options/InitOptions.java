@@ -1,6 +1,7 @@
 package io.ostraka.server.options;
 
 import io.ostraka.server.host.InitClient;
+import io.ostraka.wire.transport.HostAddresses;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -47,8 +48,12 @@ public final class InitOptions {
                             ? "--rootPasswordFile needs the hosts' --keyFile."
                             : "A cluster with access control needs --rootPasswordFile, for its first user.");
         }
+        String address = HostOptions.address("init", arguments.getFirst());
+        if (HostAddresses.firstExposed(List.of(HostAddresses.host(address))).isPresent()) {
+            security.requireSafeBeyondLoopback("connect to " + address);
+        }
         return new InitClient(
-                HostOptions.address("init", arguments.getFirst()),
+                address,
                 security.load(),
                 passwordFile.map(AssemblyOptions::readPassword),
                 HostOptions.addresses(given, "absentHosts"),

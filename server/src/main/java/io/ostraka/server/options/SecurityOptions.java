@@ -24,6 +24,7 @@ public final class SecurityOptions {
     private final Optional<Path> keyFile;
     private final Optional<ClusterAuthMode> mode;
     private final Optional<TlsSettings> tlsSettings;
+    private final boolean tlsDecided;
     private final Optional<Path> auditPath;
 
     SecurityOptions(Given given) {
@@ -35,6 +36,9 @@ public final class SecurityOptions {
                 .map(SecurityOptions::parseMode)
                 .or(() -> keyFile.map(_ -> ClusterAuthMode.KEY_FILE));
         tlsSettings = new TlsOptions(given).parse();
+        tlsDecided = tlsSettings.isPresent()
+                || given.value("tlsMode").isPresent()
+                || given.value("sslMode").isPresent();
         auditPath = auditPath(given);
         if (auth && (noauth || transition)) {
             throw new OptionError(
@@ -90,6 +94,27 @@ public final class SecurityOptions {
     /** Whether the options neither ask for access control nor decline it. */
     public boolean isUndecided() {
         return !hasAccessControl() && !noauth;
+    }
+
+    /**
+     * Throws {@link OptionError} if traffic beyond loopback could be read without the operator having chosen that, or if the key
+     * could be guessed.
+     *
+     * @param action what the program is about to do, such as "listen on 10.0.0.1"
+     */
+    public void requireSafeBeyondLoopback(String action) {
+        if (!tlsDecided) {
+            throw new OptionError(
+                    "Cannot " + action
+                            + " without TLS, because the network could read passwords and data. Use --tlsMode"
+                            + " requireTLS with --tlsCertificateKeyFile and --tlsCAFile, or pass --tlsMode disabled on a network that you trust.");
+        }
+        // A list that also has a long key is a rotation away from the short one.
+        if (keyFile.isPresent() && KeyFile.read(keyFile.get()).stream().allMatch(ClusterKey::isShort)) {
+            throw new OptionError(
+                    "Cannot " + action + " with the short key in " + keyFile.get()
+                            + ", because it can be guessed. Use a key from 'openssl rand -base64 756'. To rotate, list both keys in the file first.");
+        }
     }
 
     /** Reads the keys and certificates. Throws {@link OptionError} if one is unusable. */

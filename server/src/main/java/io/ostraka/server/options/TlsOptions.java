@@ -56,6 +56,7 @@ final class TlsOptions {
                         authorities),
                 path("tlsCRLFile"),
                 protocols(),
+                HostOptions.list(given, "tlsClusterCommonNames"),
                 has("tlsAllowConnectionsWithoutCertificates"),
                 has("tlsAllowInvalidCertificates"),
                 has("tlsAllowInvalidHostnames")));

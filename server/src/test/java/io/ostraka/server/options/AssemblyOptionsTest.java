@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import java.io.IOException;
 import java.nio.charset.Charset;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.util.List;
@@ -26,6 +27,12 @@ class AssemblyOptionsTest {
     @CsvSource({"a\tb, UTF-8", "secret, UTF-16LE", "sécret, ISO-8859-1"})
     void anUnusablePasswordStopsTheStart(String text, Charset charset) {
         assertThatThrownBy(() -> readPassword(text, charset)).hasMessageContaining("must be UTF-8 text");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"'secret ', spaces", "' secret', spaces", "secret\uD83D\uDE00, emoji"})
+    void aPasswordThatWouldSurpriseItsUserStopsTheStart(String text, String cause) {
+        assertThatThrownBy(() -> readPassword(text, StandardCharsets.UTF_8)).hasMessageContaining(cause);
     }
 
     private String readPassword(String text, Charset charset) throws IOException {

@@ -2,11 +2,13 @@ package io.ostraka.server.options;
 
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
+import static org.assertj.core.api.Assertions.catchThrowable;
 
 import io.ostraka.sharding.hosts.HostProfile;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.nio.file.attribute.PosixFilePermissions;
 import java.util.List;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.io.TempDir;
@@ -124,8 +126,36 @@ class HostOptionsTest {
 
     @Test
     void initTakesTheAddressesOfAbsentHosts() {
-        assertThat(InitOptions.parse(List.of("a", "--absentHosts", "B,c:30000")).absentHosts())
+        assertThat(InitOptions.parse(List.of("localhost", "--absentHosts", "B,c:30000"))
+                        .absentHosts())
                 .containsExactly("b:27017", "c:30000");
         assertThatThrownBy(() -> parse("--absentHosts b")).hasMessageContaining("Unrecognised option");
+    }
+
+    @ParameterizedTest
+    @CsvSource(delimiter = '|', textBlock = """
+            ''                  | aKeyThatIsLongEnoughToResist            | without TLS
+            --tlsMode=disabled  | shortKey                                | short key
+            --tlsMode=disabled  | aKeyThatIsLongEnoughToResist            | ''
+            --tlsMode=disabled  | [shortKey,aKeyThatIsLongEnoughToResist] | ''
+            """)
+    void trafficBeyondLoopbackNeedsADecisionAboutTlsAndALongKey(String tls, String key, String refusal)
+            throws IOException {
+        Path keyFile = Files.writeString(directory.resolve("key"), key);
+        Files.setPosixFilePermissions(keyFile, PosixFilePermissions.fromString("rw-------"));
+        String options = "--keyFile " + keyFile + " --rootPasswordFile "
+                + Files.writeString(directory.resolve("password"), "secret") + " " + tls;
+
+        Throwable error = catchThrowable(
+                () -> InitOptions.parse(List.of(("192.0.2.1 " + options).strip().split(" "))));
+
+        if (refusal.isEmpty()) {
+            assertThat(error).isNull();
+        } else {
+            assertThat(error).isInstanceOf(OptionError.class).hasMessageContaining(refusal);
+        }
+        assertThat(InitOptions.parse(List.of(("127.0.0.1 " + options).strip().split(" ")))
+                        .host())
+                .isEqualTo("127.0.0.1:27017");
     }
 }

@@ -16,7 +16,7 @@ public final class Secrets {
             "updateUser",
             "pwd",
             "_ostrakaInit",
-            "pwd",
+            "credentials",
             "saslStart",
             "payload",
             "saslContinue",

@@ -62,7 +62,7 @@ public enum Scram {
     }
 
     /** Returns the secret that a client derives its keys from. MongoDB's SCRAM-SHA-1 uses an MD5 digest in place of SASLprep. */
-    String prepare(String user, String password) {
+    public String prepare(String user, String password) {
         try {
             if (this == SHA_1) {
                 return HexFormat.of()
@@ -79,6 +79,11 @@ public enum Scram {
         } catch (GeneralSecurityException e) {
             throw new IllegalStateException(e);
         }
+    }
+
+    /** Returns what a server stores for a user's password. Throws if the password has a character that SASLprep prohibits. */
+    public BsonDocument credential(String user, String password, int iterations) {
+        return credential(prepare(user, password), iterations);
     }
 
     /** Returns {@code {iterationCount, salt, storedKey, serverKey}} with a new salt. */

@@ -26,7 +26,7 @@ record UserCommands(AuthParameters parameters, Supplier<BsonBinary> newUserId) {
         }
         if (name.database().equals(EXTERNAL) && parameters.isMemberSubject(name.name())) {
             throw ErrorCode.BAD_VALUE.because(
-                    "Cannot create user '%s': its certificate would authenticate as a cluster member. Use another O, OU or DC.",
+                    "Cannot create user '%s': its certificate would authenticate as a cluster member. Use another subject.",
                     name.name());
         }
         if (name.name().length() > MAX_NAME_LENGTH) {

@@ -21,6 +21,8 @@ public final class ClusterKey {
     /** The current key and, during a rotation, the next one. */
     public static final int MAX_KEYS = 2;
 
+    private static final int MIN_STRONG_LENGTH = 22; // 128 bits in base64.
+
     private final Optional<SharedSecret> unsecured;
     private final SaltedKeys keys;
     private final Optional<BsonBinary> salt;
@@ -128,6 +130,10 @@ public final class ClusterKey {
     }
 
     /** Whether a key is short enough to be guessed from a recorded handshake. */
+    public static boolean isShort(String key) {
+        return key.length() < MIN_STRONG_LENGTH;
+    }
+
     public boolean hasShortKey() {
         return keys.hasShortKey();
     }

@@ -11,7 +11,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class SaltedKeys {
     private static final int MAX_SALTS = 1_000;
-    private static final int MIN_STRONG_LENGTH = 22; // 128 bits in base64.
 
     private final List<String> keys;
     private final Map<BsonBinary, List<SharedSecret>> derived = new ConcurrentHashMap<>();
@@ -25,7 +24,7 @@ final class SaltedKeys {
     }
 
     boolean hasShortKey() {
-        return keys.stream().anyMatch(key -> key.length() < MIN_STRONG_LENGTH);
+        return keys.stream().anyMatch(ClusterKey::isShort);
     }
 
     List<SharedSecret> derive(Optional<BsonBinary> salt) {

@@ -104,7 +104,7 @@ final class ClusterHandshake {
         } else if (BsonBoolean.TRUE.equals(body.get("x509"))) {
             if (certificateSubject.filter(key::acceptsCertificate).isEmpty()) {
                 throw AUTHENTICATION_FAILED.because(
-                        "the certificate is not accepted as a member's: check its issuer, its O, OU and DC attributes, and clusterAuthMode");
+                        "the certificate is not accepted as a member's: it needs this server's subject, or its O, OU and DC with a name in --tlsClusterCommonNames. Also check its issuer and clusterAuthMode");
             }
             if (!certificateNamesPeer.getAsBoolean()) {
                 throw AUTHENTICATION_FAILED.because(

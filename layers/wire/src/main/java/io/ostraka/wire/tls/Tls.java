@@ -22,12 +22,7 @@ import java.util.Arrays;
 import java.util.HexFormat;
 import java.util.List;
 import java.util.Optional;
-import java.util.Set;
-import java.util.stream.Collectors;
 import java.util.stream.Stream;
-import javax.naming.InvalidNameException;
-import javax.naming.ldap.LdapName;
-import javax.naming.ldap.Rdn;
 import javax.net.ssl.KeyManagerFactory;
 import javax.net.ssl.SSLContext;
 import javax.net.ssl.SSLEngine;
@@ -44,7 +39,6 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class Tls {
     private static final Logger LOG = LoggerFactory.getLogger("NETWORK");
-    private static final Set<String> MEMBERSHIP_ATTRIBUTES = Set.of("O", "OU", "DC");
 
     private record Context(SSLContext ssl, PeerValidator validator, String subject, List<X509Certificate> chain) {}
 
@@ -302,21 +296,8 @@ public final class Tls {
         return contexts.outgoing().subject();
     }
 
-    /** Whether a subject has the same O, OU and DC attributes as this process's member certificate, and at least one. */
+    /** Whether a verified certificate with this subject is a member's. */
     public boolean isMember(String subject) {
-        Set<Rdn> attributes = membershipAttributes(subject);
-        return !attributes.isEmpty() && attributes.equals(membershipAttributes(memberSubject()));
-    }
-
-    private static Set<Rdn> membershipAttributes(String subject) {
-        try {
-            return new LdapName(subject)
-                    .getRdns().stream()
-                            .filter(name -> MEMBERSHIP_ATTRIBUTES.stream()
-                                    .anyMatch(type -> name.toAttributes().get(type) != null))
-                            .collect(Collectors.toSet());
-        } catch (InvalidNameException notADistinguishedName) {
-            return Set.of();
-        }
+        return MemberSubjects.isMember(subject, memberSubject(), settings.memberNames());
     }
 }

@@ -11,6 +11,7 @@ import org.jspecify.annotations.NullMarked;
  * @param incoming the files for accepted connections
  * @param outgoing the files for connections to other members
  * @param protocols the enabled protocols, by their JDK names
+ * @param memberNames the common names that members have besides this process's own, in which {@code *} matches any text
  */
 @NullMarked
 public record TlsSettings(
@@ -19,6 +20,7 @@ public record TlsSettings(
         Endpoint outgoing,
         Optional<Path> crlFile,
         List<String> protocols,
+        List<String> memberNames,
         boolean allowConnectionsWithoutCertificates,
         boolean allowInvalidCertificates,
         boolean allowInvalidHostnames) {

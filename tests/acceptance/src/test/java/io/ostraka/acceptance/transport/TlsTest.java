@@ -134,6 +134,22 @@ class TlsTest {
     }
 
     @Test
+    void anApplicationWithTheMembersOrganizationIsNoMember() throws Exception {
+        String x509 = " --clusterAuthMode x509";
+        String first = required(authority.issue("CN=db1,OU=Platform,O=Example").file()) + x509;
+        String second = required(authority.issue("CN=db2,OU=Platform,O=Example").file()) + x509;
+        String application =
+                required(authority.issue("CN=shop,OU=Platform,O=Example").file()) + x509;
+        String foreign = required(authority.issue("CN=db2,OU=Sales,O=Example").file()) + x509;
+        try (var unlisted = new TransportServer(first);
+                var listed = new TransportServer(first + " --tlsClusterCommonNames other,DB*")) {
+            assertThat(List.of(second, application)).noneMatch(unlisted::acceptsMember);
+            assertThat(List.of(first, second)).allMatch(listed::acceptsMember);
+            assertThat(List.of(application, foreign)).noneMatch(listed::acceptsMember);
+        }
+    }
+
+    @Test
     void aMembersCertificateMustNameItsHost() throws Exception {
         String x509 = " --clusterAuthMode x509";
         String client = required(authority.issue(MEMBER, "192.0.2.1", "EC").file()) + x509;

@@ -16,9 +16,11 @@ record OriginalTls(Optional<String> mode) {
 
     /** Returns the text to append to the command of a server. */
     String options() {
-        return wasEnabled()
-                ? " --tlsMode " + mode.orElseThrow() + " --tlsCertificateKeyFile FILE --tlsCAFile FILE"
-                : "";
+        if (wasEnabled()) {
+            return " --tlsMode " + mode.orElseThrow() + " --tlsCertificateKeyFile FILE --tlsCAFile FILE";
+        }
+        // If the mode is unknown, a host beyond loopback asks the operator for it.
+        return mode.isPresent() ? " --tlsMode disabled" : "";
     }
 
     /** Returns what the operator must know. {@code embedded} is true for {@code ostraka cluster}, which has no TLS. */

@@ -106,6 +106,6 @@ class HostLayoutTest {
         assertThat(required.options()).startsWith(" --tlsMode requireTLS ");
         assertThat(required.note(true)).contains("has no TLS");
         assertThat(new OriginalTls(Optional.empty()).note(false)).contains("does not record");
-        assertThat(new OriginalTls(Optional.of("disabled")).options()).isEmpty();
+        assertThat(new OriginalTls(Optional.of("disabled")).options()).isEqualTo(" --tlsMode disabled");
     }
 }
