@@ -101,6 +101,7 @@ final class Listings {
         if (own) {
             restrictToOwnOperations(caller);
         }
+        CommandValues.hideFrom(caller, Resource.ofDatabase("admin"));
     }
 
     /** Restricts a pipeline that lists only its user's operations or sessions, and returns whether it is one. */

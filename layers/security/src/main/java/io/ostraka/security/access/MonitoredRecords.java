@@ -17,12 +17,13 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Shows the oplog and session records without their documents to a user who can read them only through {@code clusterMonitor}.
- * A request gets a projection, and cannot filter or sort by another field.
+ * Shows the oplog and session records without their documents to a user who can read them only through {@code clusterMonitor} or
+ * {@code clusterManager}, and the profiler's entries without their commands to one who cannot read their database. A request gets a
+ * projection, and cannot filter or sort by another field.
  */
 @NullMarked
 final class MonitoredRecords {
-    private static final List<String> VISIBLE_FIELDS = List.of(
+    private static final List<String> RECORD_FIELDS = List.of(
             "_id",
             "fromMigrate",
             "lastWriteDate",
@@ -41,6 +42,38 @@ final class MonitoredRecords {
             "v",
             "wall");
 
+    private static final String PROFILE = "system.profile";
+
+    private static final List<String> PROFILE_FIELDS = List.of(
+            "allUsers",
+            "appName",
+            "client",
+            "cursorExhausted",
+            "cursorid",
+            "docsExamined",
+            "errCode",
+            "errName",
+            "hasSortStage",
+            "keysExamined",
+            "millis",
+            "nMatched",
+            "nModified",
+            "ndeleted",
+            "ninserted",
+            "nreturned",
+            "ns",
+            "ok",
+            "omittedStatements",
+            "op",
+            "planSummary",
+            "protocol",
+            "queryShapeHash",
+            "responseLength",
+            "ts",
+            "upsert",
+            "user",
+            "waitedMicros");
+
     private static final Set<Resource> HOLD_DOCUMENTS = Set.of(
             Resource.ofDatabase("config"),
             Resource.ofCollection("config", "preparedParts"),
@@ -52,16 +85,24 @@ final class MonitoredRecords {
             Resource.ofDatabase("local"),
             Resource.ofCollection("local", "oplog.rs"));
 
-    private MonitoredRecords() {}
+    private final List<String> visibleFields;
+
+    private MonitoredRecords(Resource records) {
+        visibleFields = records.collection().equals(PROFILE) ? PROFILE_FIELDS : RECORD_FIELDS;
+    }
 
     static boolean hidesDocuments(Account account, Resource resource) {
+        if (resource.collection().equals(PROFILE)) {
+            return account.privileges().allows("find", resource)
+                    && !account.documentAccess().allows("find", Resource.ofDatabase(resource.database()));
+        }
         return HOLD_DOCUMENTS.contains(resource)
                 && account.privileges().allows("find", resource)
                 && !account.documentAccess().allows("find", resource);
     }
 
     static CommandException denied(Caller caller, Resource records) {
-        return caller.denied("clusterMonitor does not reveal the documents in " + records.describe()
+        return caller.denied("the user's roles do not reveal the values in " + records.describe()
                 + ". Grant the role 'read' on " + records.database());
     }
 
@@ -77,6 +118,7 @@ final class MonitoredRecords {
             return Optional.empty();
         }
         Unambiguous.command(fields);
+        MonitoredRecords view = new MonitoredRecords(records);
         BsonDocument request = fields.body().toBson();
         if (caller.command().equals("aggregate")) {
             List<RawDocument> pipeline = fields.requiredDocuments("pipeline");
@@ -86,10 +128,8 @@ final class MonitoredRecords {
             new PipelineRules(
                             caller, fields.database(), Unambiguous.mayBeSet(fields.body(), "bypassDocumentValidation"))
                     .checkStages(records, pipeline);
-            request.getArray("pipeline").addFirst(new BsonDocument("$project", including(VISIBLE_FIELDS)));
-        } else if (!Stream.of("filter", "query", "sort")
-                .map(request::get)
-                .allMatch(MonitoredRecords::namesVisibleFields)) {
+            request.getArray("pipeline").addFirst(new BsonDocument("$project", including(view.visibleFields)));
+        } else if (!Stream.of("filter", "query", "sort").map(request::get).allMatch(view::namesVisibleFields)) {
             throw denied(caller, records);
         } else if (caller.command().equals("find")) {
             BsonDocument asked =
@@ -97,39 +137,39 @@ final class MonitoredRecords {
             if (!asked.values().stream().allMatch(value -> value.isNumber() || value.isBoolean())) {
                 throw denied(caller, records);
             }
-            request.put("projection", projection(asked));
+            request.put("projection", view.projection(asked));
         }
         caller.permit().omitDocumentsOf(records);
         caller.require(records, "find");
         return Optional.of(RawDocument.of(request));
     }
 
-    private static boolean namesVisibleFields(@Nullable BsonValue clause) {
+    private boolean namesVisibleFields(@Nullable BsonValue clause) {
         return !(clause instanceof BsonDocument document)
                 || document.entrySet().stream().allMatch(field -> switch (field.getKey()) {
                     case "$natural", "$comment" -> true;
                     case "$and", "$or", "$nor" ->
-                        field.getValue().asArray().stream().allMatch(MonitoredRecords::namesVisibleFields);
+                        field.getValue().asArray().stream().allMatch(this::namesVisibleFields);
                     default -> isVisible(field.getKey());
                 });
     }
 
-    private static boolean isVisible(String path) {
-        return VISIBLE_FIELDS.contains(path.split("\\.", 2)[0]);
+    private boolean isVisible(String path) {
+        return visibleFields.contains(path.split("\\.", 2)[0]);
     }
 
     /** Returns an inclusion of the visible fields that a projection selects. */
-    private static BsonDocument projection(BsonDocument asked) {
+    private BsonDocument projection(BsonDocument asked) {
         List<String> included = asked.keySet().stream()
                 .filter(path -> asked.isBoolean(path)
                         ? asked.getBoolean(path).getValue()
                         : asked.getNumber(path).doubleValue() != 0)
                 .toList();
         List<String> shown = included.isEmpty()
-                ? VISIBLE_FIELDS.stream()
+                ? visibleFields.stream()
                         .filter(field -> !asked.containsKey(field))
                         .toList()
-                : included.stream().filter(MonitoredRecords::isVisible).toList();
+                : included.stream().filter(this::isVisible).toList();
         // An empty projection would select every field.
         BsonDocument projection = including(shown.isEmpty() ? List.of("ts") : shown);
         return asked.containsKey("_id") ? projection.append("_id", asked.get("_id")) : projection;

@@ -108,8 +108,10 @@ public final class RequestPermit implements Permit {
         return Set.copyOf(withoutDocuments);
     }
 
-    void restrictRows(UnaryOperator<Stream<RawDocument>> visible) {
-        restriction = Optional.of(visible);
+    /** Adds to the earlier restrictions. */
+    synchronized void restrictRows(UnaryOperator<Stream<RawDocument>> visible) {
+        UnaryOperator<Stream<RawDocument>> earlier = restriction.orElse(UnaryOperator.identity());
+        restriction = Optional.of(rows -> visible.apply(earlier.apply(rows)));
     }
 
     @Override

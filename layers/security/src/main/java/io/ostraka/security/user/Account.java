@@ -7,7 +7,9 @@ import io.ostraka.security.privilege.BuiltinRoles;
 import io.ostraka.security.privilege.Privileges;
 import io.ostraka.security.privilege.Resource;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
+import java.util.Set;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param id distinguishes users that had the same name at different times
  * @param restrictions one array for the user and for each restricted role; a connection must satisfy all
- * @param documentAccess the privileges that do not come from {@code clusterMonitor} alone
+ * @param documentAccess the privileges that do not come only from the built-in roles that monitor and manage a cluster
  */
 @NullMarked
 public record Account(
@@ -30,8 +32,10 @@ public record Account(
         Privileges privileges,
         List<BsonValue> restrictions,
         Privileges documentAccess) {
-    private static final QualifiedName MONITOR = new QualifiedName("clusterMonitor", "admin");
-    private static final QualifiedName CLUSTER_ADMIN = new QualifiedName("clusterAdmin", "admin");
+    private static final Set<QualifiedName> CLUSTER_ROLES = Set.of(
+            new QualifiedName("clusterMonitor", "admin"),
+            new QualifiedName("clusterManager", "admin"),
+            new QualifiedName("clusterAdmin", "admin"));
 
     /** Parses a user as {@code usersInfo} reports it with all details. */
     public static Account parse(BsonDocument user) {
@@ -47,21 +51,28 @@ public record Account(
                 roles,
                 privileges,
                 restrictions,
-                withoutMonitor(roles, privileges));
+                withoutClusterRoles(roles, privileges));
     }
 
-    private static Privileges withoutMonitor(List<QualifiedName> roles, Privileges all) {
-        if (!roles.contains(MONITOR) && !roles.contains(CLUSTER_ADMIN)) {
-            return all;
+    private static Privileges withoutClusterRoles(List<QualifiedName> roles, Privileges all) {
+        Privileges rest = all;
+        for (QualifiedName role : roles) {
+            if (CLUSTER_ROLES.contains(role)) {
+                rest = rest.minus(BuiltinRoles.privileges(role.name(), role.database()));
+            }
         }
-        return roles.stream()
-                .filter(role -> RoleGraph.isBuiltin(role) && !role.equals(MONITOR))
-                .map(role -> BuiltinRoles.privileges(
-                        role.equals(CLUSTER_ADMIN) ? "clusterManager" : role.name(), role.database()))
-                .reduce(all.minus(BuiltinRoles.privileges(MONITOR.name(), MONITOR.database())), Privileges::plus);
+        if (Collections.disjoint(roles, CLUSTER_ROLES)) {
+            return rest;
+        }
+        for (QualifiedName role : roles) {
+            if (RoleGraph.isBuiltin(role) && !CLUSTER_ROLES.contains(role)) {
+                rest = rest.plus(BuiltinRoles.privileges(role.name(), role.database()));
+            }
+        }
+        return rest;
     }
 
-    /** Adds what custom roles grant explicitly. {@code usersInfo} merges that with equal privileges of {@code clusterMonitor}. */
+    /** Adds what custom roles grant explicitly. {@code usersInfo} merges that with equal privileges of the cluster roles. */
     Account withCustomRoles(List<BsonDocument> custom) {
         Privileges access = custom.stream()
                 .map(role -> Privileges.parse(role.getArray("privileges")))
