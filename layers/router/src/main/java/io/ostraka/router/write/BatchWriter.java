@@ -2,6 +2,7 @@ package io.ostraka.router.write;
 
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.CollectionUuid;
+import io.ostraka.command.transaction.HeldInserts;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -33,6 +34,8 @@ public final class BatchWriter {
     /** A shard stops at each statement that changes a global index, and the rest are sent again. */
     private static final int INDEXED_RUN_LENGTH = 100;
 
+    private static final int MIN_ROUND_LENGTH = 16;
+
     private final ClusterServices services;
     private final Namespace namespace;
     private final Statements statements;
@@ -49,12 +52,16 @@ public final class BatchWriter {
     private final ConflictBackoff backoff;
     private final OrderedInserts inserts;
     private final IndexedInserts indexedInserts;
+    private final UpsertedIds upsertedIds;
     private final Map<Integer, CrossShardStatement> crossShard = new HashMap<>();
     private int refreshes;
     /** Whether the statements of an ordered batch need their order only within each shard. */
     private boolean shardsInParallel;
     /** Whether a shard has stopped at a statement that concerns other shards. */
     private boolean shardStopped;
+
+    /** The most statements in the next round of an unordered batch. It is small after a shard has stopped, and then doubles. */
+    private int roundLength = Integer.MAX_VALUE;
     /** The value of {@code refreshes} when {@code staleKey} was fetched. */
     private int keyCheckedAt = -1;
 
@@ -79,6 +86,7 @@ public final class BatchWriter {
         backoff = new ConflictBackoff(services, namespace, operation);
         inserts = new OrderedInserts(services, this::route, operation);
         indexedInserts = new IndexedInserts(services, this::route, operation);
+        upsertedIds = new UpsertedIds(services.gather(), statements::upsert, operation);
         for (int i = 0; i < statements.size(); i++) {
             pending.add(i);
         }
@@ -225,36 +233,51 @@ public final class BatchWriter {
         return batches.computeIfAbsent(route.shard(), ShardBatch::new).add(index, route.statement());
     }
 
-    /** Sends all statements, those of one shard each at once. */
+    /**
+     * Sends the statements of each shard at once. Even in an unordered batch, those that can concern one document keep their order, so
+     * no statement is sent while an earlier one for its shard is still pending.
+     */
     private void all() {
         Map<ShardId, ShardBatch> batches = new LinkedHashMap<>();
         int begun = refreshes;
-        for (int index : List.copyOf(pending)) {
-            switch (route(index)) {
-                case Route.One one ->
-                    // What does not fit goes in the next round.
-                    add(batches, index, one);
-                case Route other -> {
-                    if (operation.isInTransaction() && !batches.isEmpty()) {
-                        // The first error aborts the transaction, so earlier statements must have the chance to fail.
-                        send(List.copyOf(batches.values()));
-                        batches.clear();
+        int left = roundLength;
+        roundLength = (int) Math.min(Integer.MAX_VALUE, 2L * roundLength);
+        for (Integer index = pending.first(); index != null && left-- > 0; index = pending.higher(index)) {
+            Route route = route(index);
+            if (route instanceof Route.One one) {
+                if (!add(batches, index, one)) {
+                    break;
+                }
+            } else {
+                if (!batches.isEmpty()) {
+                    if (!flush(batches, index)) {
+                        return;
                     }
-                    if (!hasAborted()) {
-                        sendAlone(index, other);
+                    // The route may come from a read, which must see the earlier statements.
+                    route = route(index);
+                    if (route instanceof Route.One) {
+                        return;
                     }
                 }
-            }
-            if (hasAborted()) {
-                break;
+                sendAlone(index, route);
+                if (pending.contains(index) || hasAborted()) {
+                    return;
+                }
             }
             if (refreshes != begun) {
                 return; // the batches were made by an older routing than they would be sent with
             }
         }
+        var _ = flush(batches, Integer.MAX_VALUE);
+    }
+
+    /** Sends the batches, and returns whether the statement at a position is next. */
+    private boolean flush(Map<ShardId, ShardBatch> batches, int next) {
         if (!batches.isEmpty()) {
             send(List.copyOf(batches.values()));
+            batches.clear();
         }
+        return !hasAborted() && pending.lower(next) == null;
     }
 
     private void sendAlone(int index, Route route) {
@@ -308,9 +331,7 @@ public final class BatchWriter {
     }
 
     private void send(List<ShardBatch> batches) {
-        List<ShardRequest> requests = batches.stream()
-                .map(batch -> batch.request(statements.field(), routing, operation))
-                .toList();
+        List<ShardRequest> requests = batches.stream().map(this::request).toList();
 
         List<ShardAnswer> answers = ask(requests);
         for (int i = 0; i < batches.size(); i++) {
@@ -326,14 +347,28 @@ public final class BatchWriter {
         }
     }
 
+    private ShardRequest request(ShardBatch batch) {
+        return upsertedIds.hold(batch.request(statements.field(), routing, operation), batch.indexes(), routing);
+    }
+
     /** Completes a shard's statements on other shards, and records their results. */
     private void onReply(ShardBatch batch, ShardWriteReply reply, UnaryOperator<ShardRequest> rewrite) {
         List<Integer> indexes = batch.indexes()
                 .subList(0, reply.processed().orElse(batch.indexes().size()));
-        shardStopped |= indexes.size() < batch.indexes().size();
+        if (indexes.size() < batch.indexes().size()) {
+            shardStopped = true;
+            roundLength = MIN_ROUND_LENGTH;
+        }
         try {
             if (kind() == TargetCounters.Kind.UPDATE) {
                 new CrossShardStatement(services, namespace).complete(reply, operation);
+                if (operation.isInTransaction() && reply.errors().isEmpty()) {
+                    upsertedIds.checkAfterInsert(
+                            reply.upserts().stream()
+                                    .map(upsert -> indexes.get(upsert.position()))
+                                    .toList(),
+                            routing);
+                }
             } else if (operation.isInTransaction()) {
                 Optional<EntryWriter.Duplicate> duplicate = new EntryWriter(services, namespace, operation)
                         .add(reply, indexes::get)
@@ -354,11 +389,16 @@ public final class BatchWriter {
         result.add(reply, indexes::get);
         Set<Integer> left = new HashSet<>();
         List<ShardBatch> relocations = new ArrayList<>();
+        List<Integer> held = new ArrayList<>();
         boolean stopped = false;
         for (ShardWriteReply.WriteError error : reply.errors()) {
             int at = error.position();
             if (StaleRetry.isStale(error.code())) {
                 stale = error.toException();
+                left.add(indexes.get(at));
+            } else if (error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD
+                    && HeldInserts.isCauseOf(error.toException())) {
+                held.add(indexes.get(at));
                 left.add(indexes.get(at));
             } else if (error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
                 relocations.add(batch.only(at));
@@ -377,6 +417,20 @@ public final class BatchWriter {
             pending.clear();
         }
         relocations.forEach(statement -> relocate(statement, rewrite));
+        held.forEach(this::mayInsert);
+    }
+
+    /** Looks for the {@code _id} of an upsert that matches nothing. Returns false if it has failed, or must be routed again. */
+    private boolean mayInsert(int index) {
+        try {
+            if (pending.contains(index)) {
+                upsertedIds.checkBeforeInsert(index, pending.tailSet(index, false), routing);
+            }
+            return true;
+        } catch (CommandException error) {
+            failUnlessStale(index, error);
+            return false;
+        }
     }
 
     /** Runs a statement that moves its document or changes a global index. After a conflict the statement stays pending. */
@@ -480,6 +534,9 @@ public final class BatchWriter {
             return;
         }
         // Nothing matches, but a shard must still upsert, or reject an invalid statement.
+        if (!mayInsert(index)) {
+            return;
+        }
         ShardBatch alone = new ShardBatch(route.shards().iterator().next());
         var _ = alone.add(index, route.statement());
         try {
@@ -498,8 +555,7 @@ public final class BatchWriter {
             throw new IllegalStateException("a batch takes its first statement");
         }
 
-        ShardAnswer answer = ask(List.of(rewrite.apply(alone.request(statements.field(), routing, operation))))
-                .getFirst();
+        ShardAnswer answer = ask(List.of(rewrite.apply(request(alone)))).getFirst();
         switch (answer) {
             case ShardAnswer.Done done -> {
                 ShardWriteReply reply = ShardWriteReply.parse(done.reply());

@@ -8,6 +8,7 @@ import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.key.KeyString;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.Operation;
@@ -232,7 +233,7 @@ final class EntryWriter {
         CommandException error = DuplicateKeys.error(namespace, definition, change.key());
         // The document's own shard has accepted this _id, so MongoDB would have too. A build explains its own errors.
         if (index.isIdIndex() && change.kind() == EntryChanges.Kind.ADD) {
-            return error.withMessage(error.getMessage() + ". Another shard has this _id. " + IdHash.optOut(namespace));
+            return repeatedId(namespace, index, change.key());
         }
         return definition.uniqueness() != IndexDefinition.Uniqueness.NONE || definition.isId()
                 ? error
@@ -241,6 +242,11 @@ final class EntryWriter {
                                 "%s. Two documents with this key have the same _id, which a global index cannot hold.",
                                 error.getMessage())
                         .with(error.extra());
+    }
+
+    static CommandException repeatedId(Namespace namespace, GlobalIndex idIndex, KeyString id) {
+        CommandException error = DuplicateKeys.error(namespace, IndexDefinition.parse(idIndex.spec()), id);
+        return error.withMessage(error.getMessage() + ". Another shard has this _id. " + IdHash.optOut(namespace));
     }
 
     private CommandException conflict(GlobalIndex index) {

@@ -9,6 +9,7 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.placement.IdHash;
 import io.ostraka.query.collation.Collation;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.output.MergeStatements;
@@ -18,6 +19,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.function.Supplier;
 import org.bson.BsonObjectId;
+import org.bson.BsonType;
 import org.bson.BsonValue;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
@@ -130,6 +132,50 @@ final class FilteredWrite {
             newDocument = new NewDocument(collation, supplied().orElseGet(() -> build(statement.filter(), collation)));
         }
         return newDocument.document();
+    }
+
+    /** Whether this may be an upsert that names the ObjectId or UUID of its new document. It parses nothing, and errs toward true. */
+    boolean mayNameGeneratedId() {
+        if (!upsert) {
+            return false;
+        }
+        RawCursor id = statement.filter().find("_id");
+        if (id == null || id.isDocument() || id.type() == BsonType.REGULAR_EXPRESSION) {
+            return mentionsId(statement.raw());
+        }
+        // If the filter has nothing else, a document with that _id matches wherever it is.
+        return !IdHash.isChosen(id) && !hasOneField(statement.filter());
+    }
+
+    private static boolean hasOneField(RawDocument document) {
+        RawCursor field = document.cursor();
+        return field.next() && !field.next();
+    }
+
+    private static boolean mentionsId(RawDocument document) {
+        for (RawCursor field = document.cursor(); field.next(); ) {
+            if (field.nameEquals("_id") || ((field.isDocument() || field.isArray()) && mentionsId(field.document()))) {
+                return true;
+            }
+        }
+        return false;
+    }
+
+    /** Returns the document that an upsert would insert, if the request gave it an ObjectId or UUID as its {@code _id}. */
+    Optional<RawDocument> newDocumentWithNamedId() {
+        try {
+            RawDocument document = newDocument(Collation.SIMPLE);
+            RawCursor id = document.find("_id");
+            boolean named = id != null
+                    && !IdHash.isChosen(id)
+                    && (generatedId == null || !new BsonObjectId(generatedId).equals(id.value()));
+            return named ? Optional.of(document) : Optional.empty();
+        } catch (CommandException invalid) {
+            if (invalid.isOverload()) {
+                throw invalid;
+            }
+            return Optional.empty(); // The shard reports the error.
+        }
     }
 
     /** Returns the write with another filter, and without its upsert and sort options. */

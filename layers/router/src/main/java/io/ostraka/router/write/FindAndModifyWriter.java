@@ -1,5 +1,6 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.transaction.HeldInserts;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
@@ -42,6 +43,7 @@ final class FindAndModifyWriter {
     private final ScatterGather gather;
     private final RoutingCache cache;
     private final Operation operation;
+    private final UpsertedIds upsertedIds;
 
     FindAndModifyWriter(
             FilteredWrite write,
@@ -58,6 +60,7 @@ final class FindAndModifyWriter {
         this.gather = gather;
         this.cache = cache;
         this.operation = operation;
+        upsertedIds = new UpsertedIds(gather, _ -> Optional.of(write), operation);
     }
 
     /**
@@ -72,9 +75,9 @@ final class FindAndModifyWriter {
                 return Optional.empty();
             }
             Optional<RawDocument> reply = switch (route) {
-                case Route.One(var shard, var command) -> send(request(command, routing, shard));
+                case Route.One(var shard, var command) -> send(request(command, routing, shard), routing);
                 case Route.Picked(var shard, var command, var pick) ->
-                    send(pick.fence(request(command, routing, shard))).filter(this::isFinal);
+                    send(pick.fence(request(command, routing, shard)), routing).filter(this::isFinal);
                 default -> throw new IllegalStateException("A write of one document was routed to several shards");
             };
             if (reply.isPresent()) {
@@ -111,14 +114,23 @@ final class FindAndModifyWriter {
     }
 
     /** Returns empty if the internal transaction lost a conflict, so that nothing was written. */
-    private Optional<RawDocument> send(ShardRequest request) {
-        ShardAnswer answer =
-                gather.write(operation.database(), List.of(request), operation).getFirst();
+    private Optional<RawDocument> send(ShardRequest request, Routing routing) {
+        ShardAnswer answer = gather.write(
+                        operation.database(), List.of(upsertedIds.hold(request, List.of(0), routing)), operation)
+                .getFirst();
+        if (answer instanceof ShardAnswer.Failed failed && HeldInserts.isCauseOf(failed.error())) {
+            upsertedIds.checkBeforeInsert(0, List.of(), routing);
+            return send(request, routing);
+        }
         if (answer instanceof ShardAnswer.Failed failed
                 && failed.error().code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD) {
             return crossShard.runInTransaction(request, operation);
         }
         crossShard.complete(ShardWriteReply.parse(answer.replyOrThrow()), operation);
+        if (operation.isInTransaction()
+                && answer.replyOrThrow().find("lastErrorObject").document().find("upserted") != null) {
+            upsertedIds.checkAfterInsert(List.of(0), routing);
+        }
         return Optional.of(Forward.reply(answer.replyOrThrow()));
     }
 }

@@ -5,6 +5,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
@@ -44,9 +45,18 @@ final class UpdateStatements implements Statements {
     }
 
     @Override
-    public Route route(int index, Routing routing) {
-        FilteredWrite write = FilteredWrite.of(
+    public Optional<FilteredWrite> upsert(int index) {
+        return statements.get(index).upsert() ? Optional.of(write(index)) : Optional.empty();
+    }
+
+    private FilteredWrite write(int index) {
+        return FilteredWrite.of(
                 statements.get(index), parser, () -> generatedIds.computeIfAbsent(index, _ -> ids.documentId()));
+    }
+
+    @Override
+    public Route route(int index, Routing routing) {
+        FilteredWrite write = write(index);
         return router.route(write, index, router.plan(write, routing));
     }
 }

@@ -3,6 +3,7 @@ package io.ostraka.node.command.write;
 import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.spec.CrudSpecs;
+import io.ostraka.command.transaction.HeldInserts;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
@@ -89,7 +90,8 @@ public final class FindAndModifyCommand extends DeclaredCommand<FindAndModifyReq
                             request.arrayFilters(),
                             variables,
                             false,
-                            request.upsert(),
+                            UpdateExecutor.Upsert.of(
+                                    request.upsert(), HeldInserts.of(operation).get(0)),
                             Optional.empty(),
                             request.bypass(),
                             Optional.empty(),

@@ -57,7 +57,10 @@ final class StatementRunner {
     private long modified;
     private int done;
     private int upsertedBytes;
-    private boolean stoppedEarly;
+
+    /** The number of statements that ran, if the router must send the others again; otherwise 0. */
+    private int processed;
+
     private Optional<Transaction> transaction = Optional.empty();
 
     /** Creates a runner; {@code result} builds the {@code {n, nModified?, _id?}} that a retry returns. */
@@ -93,6 +96,7 @@ final class StatementRunner {
         n = 0;
         modified = 0;
         done = 0;
+        processed = 0;
     }
 
     /** Returns whether all statements succeeded. */
@@ -124,7 +128,7 @@ final class StatementRunner {
                     most = 2;
                 }
                 if (transaction.filter(Transaction::awaitsRouter).isPresent()) {
-                    stoppedEarly = true;
+                    processed = done;
                     break;
                 }
             } catch (CommandException refused) {
@@ -137,9 +141,20 @@ final class StatementRunner {
                 if (ordered || operation.isInTransaction()) {
                     break;
                 }
+                if (isRepeatedByRouter(refused)) {
+                    // Later statements can concern the same document, and must not overtake the repetition.
+                    processed = i + 1;
+                    break;
+                }
             }
         }
         return errors.isEmpty();
+    }
+
+    private boolean isRepeatedByRouter(CommandException error) {
+        return operation.options().shardVersion().isPresent()
+                && (error.code() == ErrorCode.WOULD_CHANGE_OWNING_SHARD
+                        || error.code().kind() == ErrorCode.Kind.ROUTING);
     }
 
     /** Writes to the admin database can hold credentials and keys. */
@@ -247,8 +262,8 @@ final class StatementRunner {
             }
             reply.close();
         }
-        if (stoppedEarly) {
-            reply.put(ParticipantReply.PROCESSED, done);
+        if (processed > 0) {
+            reply.put(ParticipantReply.PROCESSED, processed);
         }
         WriteReply.retried(reply, retried);
         return WriteReply.finish(reply, errors);

@@ -4,6 +4,7 @@ import io.ostraka.command.dispatch.DeclaredCommand;
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.command.request.write.UpdateRequest;
 import io.ostraka.command.spec.CrudSpecs;
+import io.ostraka.command.transaction.HeldInserts;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
@@ -22,6 +23,7 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.output.MergeStatements;
 import io.ostraka.query.plan.FindQuery;
+import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
@@ -77,6 +79,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
         guard.arrive(operation, namespace);
         WriteReply.refuseNumbered(
                 operation, request.statements().stream().anyMatch(UpdateRequest.Statement::multi), "multi=true");
+        BitSet held = HeldInserts.of(operation);
         StatementRunner statements = new StatementRunner(UpdateCommand::result, operation);
         statements.run(
                 sessions,
@@ -84,7 +87,13 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 request.statements().size(),
                 request.ordered(),
                 (index, recorded) -> one(
-                        namespace, request.statements().get(index), request.bypass(), variables, recorded, operation),
+                        namespace,
+                        request.statements().get(index),
+                        held.get(index),
+                        request.bypass(),
+                        variables,
+                        recorded,
+                        operation),
                 new StatementRunner.Together() {
                     @Override
                     public RawDocument raw(int index) {
@@ -94,7 +103,12 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                     @Override
                     public Optional<Editor.One> one(int index) {
                         return together(
-                                namespace, request.statements().get(index), request.bypass(), variables, operation);
+                                namespace,
+                                request.statements().get(index),
+                                held.get(index),
+                                request.bypass(),
+                                variables,
+                                operation);
                     }
 
                     @Override
@@ -108,6 +122,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
     private Optional<Editor.One> together(
             Namespace namespace,
             UpdateRequest.Statement statement,
+            boolean held,
             Bypass bypass,
             Variables shared,
             Operation operation) {
@@ -121,7 +136,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                                 statement.update(),
                                 statement.arrayFilters(),
                                 variables,
-                                statement.upsert(),
+                                UpdateExecutor.Upsert.of(statement.upsert(), held),
                                 supplied(statement, bypass),
                                 bypass,
                                 operation)
@@ -132,6 +147,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
     private EditOutcome one(
             Namespace namespace,
             UpdateRequest.Statement statement,
+            boolean held,
             Bypass bypass,
             Variables shared,
             StatementRecorder recorded,
@@ -144,7 +160,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
                 statement.arrayFilters(),
                 variables,
                 statement.multi(),
-                statement.upsert(),
+                UpdateExecutor.Upsert.of(statement.upsert(), held),
                 supplied(statement, bypass),
                 bypass,
                 statement.within(),

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.command.request.write.Modification;
+import io.ostraka.command.transaction.HeldInserts;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -30,6 +31,21 @@ import java.util.function.Predicate;
 
 /** Compiles and runs updates and deletes. Thread-safe. */
 public final class UpdateExecutor {
+    /** What an update does if nothing matches. */
+    public enum Upsert {
+        NO,
+        YES,
+        /** See {@link HeldInserts}. */
+        HELD;
+
+        public static Upsert of(boolean upsert, boolean held) {
+            if (!upsert) {
+                return NO;
+            }
+            return held ? HELD : YES;
+        }
+    }
+
     private final Editor editor;
     private final Function<Bypass, Editor> editors;
     private final QueryContexts contexts;
@@ -55,7 +71,7 @@ public final class UpdateExecutor {
             Optional<RawDocument> arrayFilters,
             Variables variables,
             boolean multi,
-            boolean upsert,
+            Upsert upsert,
             Optional<RawDocument> supplied,
             Bypass bypass,
             Optional<WriteScope> within,
@@ -71,7 +87,7 @@ public final class UpdateExecutor {
             return editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation);
         }
         EditOutcome outcome = editor.many(namespace, one.selection(), one.edit(), within, operation);
-        return outcome.matched() == 0 && upsert
+        return outcome.matched() == 0 && upsert != Upsert.NO
                 ? editor.one(namespace, one.selection(), one.edit(), one.upsert(), recorded, operation)
                 : outcome;
     }
@@ -80,7 +96,7 @@ public final class UpdateExecutor {
             FindQuery query,
             Modification modification,
             Update update,
-            boolean upsert,
+            Upsert upsert,
             Optional<RawDocument> supplied,
             Operation operation) {
         Selection selection = selection(query, operation);
@@ -91,7 +107,14 @@ public final class UpdateExecutor {
                         before -> updater.apply(before).orElse(before),
                         update.isReplacement(),
                         modification instanceof Modification.Operators(var operators) ? operators : RawDocument.EMPTY),
-                upsert ? Optional.of(() -> supplied.orElseGet(updater::upsert)) : Optional.empty());
+                switch (upsert) {
+                    case NO -> Optional.empty();
+                    case YES -> Optional.of(() -> supplied.orElseGet(updater::upsert));
+                    case HELD ->
+                        Optional.of(() -> {
+                            throw HeldInserts.error();
+                        });
+                });
     }
 
     /** An update of one document, for {@link Editor#together}. */
@@ -100,7 +123,7 @@ public final class UpdateExecutor {
             Modification modification,
             Optional<RawDocument> arrayFilters,
             Variables variables,
-            boolean upsert,
+            Upsert upsert,
             Optional<RawDocument> supplied,
             Bypass bypass,
             Operation operation) {
