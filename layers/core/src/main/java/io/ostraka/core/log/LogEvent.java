@@ -15,15 +15,13 @@ import org.slf4j.spi.LoggingEventBuilder;
 public final class LogEvent {
     private static final Pattern PLACEHOLDER = Pattern.compile("\\{(\\w+)}");
 
-    /** Precedes the values that an error of a background index build or migration quotes from a document. */
-    private static final String DUPLICATE_KEY = "dup key: ";
-
     private LogEvent() {}
 
     /**
      * Logs an event.
      *
-     * @param template the message; each {@code {name}} is replaced by the next value, which also becomes an attribute
+     * @param template the message; each {@code {name}} is replaced by the next value, which also becomes an attribute. A
+     *     {@code {reason}} loses the documents that it quotes.
      * @param values one for each placeholder, optionally followed by the cause
      */
     public static void log(LoggingEventBuilder level, int id, String template, @Nullable Object... values) {
@@ -32,8 +30,10 @@ public final class LogEvent {
         int next = 0;
         while (placeholders.find()) {
             Object value = values[next] instanceof BsonString text ? text.getValue() : values[next];
-            if (value instanceof String text && text.contains(DUPLICATE_KEY)) {
-                value = text.substring(0, text.indexOf(DUPLICATE_KEY)) + DUPLICATE_KEY + "###";
+            if (value instanceof String text) {
+                value = placeholders.group(1).equals("reason")
+                        ? QuotedValues.remove(text)
+                        : QuotedValues.removeDuplicateKey(text);
             }
             event = event.addKeyValue(placeholders.group(1), value).addArgument(inMessage(value));
             next++;

@@ -1,9 +1,11 @@
 package io.ostraka.sharding.catalog;
 
+import io.ostraka.core.log.QuotedValues;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import java.time.Instant;
+import java.util.Set;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
@@ -21,6 +23,8 @@ public record Changelog(String server, Clock clock, Ids ids) {
     public static final long CHANGES_BYTES = 209_715_200;
     /** Bytes {@code config.actionlog} keeps. */
     public static final long ACTIONS_BYTES = 20_971_520;
+
+    private static final Set<String> MESSAGES = Set.of("errmsg", "reason");
 
     /** An entry about a namespace, to be committed with the change it tells of. */
     public CatalogStore.Change change(String what, String namespace, BsonDocument details) {
@@ -42,6 +46,12 @@ public record Changelog(String server, Clock clock, Ids ids) {
 
     private BsonDocument entry(String what, String namespace, BsonDocument details) {
         long now = clock.wallMillis();
+        BsonDocument kept = new BsonDocument();
+        details.forEach((name, value) -> kept.put(
+                name,
+                value instanceof BsonString text && MESSAGES.contains(name)
+                        ? new BsonString(QuotedValues.remove(text.getValue()))
+                        : value));
         return new BsonDocument(
                         "_id",
                         new BsonString(server + "-" + Instant.ofEpochMilli(now) + "-"
@@ -52,6 +62,6 @@ public record Changelog(String server, Clock clock, Ids ids) {
                 .append("time", new BsonDateTime(now))
                 .append("what", new BsonString(what))
                 .append("ns", new BsonString(namespace))
-                .append("details", details);
+                .append("details", kept);
     }
 }

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.config;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.QuotedValues;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Clock;
@@ -63,7 +64,8 @@ final class RunningDdlOperations {
         }
         BsonDocument entry =
                 Coordinator.describe(id, stored.getString("state").getValue().toLowerCase(Locale.ROOT));
-        driver.refusal(id).ifPresent(error -> entry.append("refused", new BsonString(error.getMessage())));
+        driver.refusal(id)
+                .ifPresent(error -> entry.append("refused", new BsonString(QuotedValues.remove(error.getMessage()))));
         return entry;
     }
 

@@ -2,6 +2,7 @@ package io.ostraka.sharding.ddl;
 
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.placement.ShortestBound;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import io.ostraka.sharding.ddl.Distribution.Home;
 import io.ostraka.sharding.ddl.Distribution.Sample;
@@ -121,9 +122,18 @@ public final class EvenDistribution {
     }
 
     private void cut(Share share, int count) {
-        for (Weighed bound : Distribution.quantiles(share.keys, count)) {
-            if (!Arrays.equals(bound.at(), key.highest())) {
-                chunks.putIfAbsent(bound.at(), new Start(bound.bound(), share.shards.getFirst()));
+        NavigableMap<byte[], BsonDocument> sampled = new TreeMap<>(Arrays::compareUnsigned);
+        share.keys.forEach(each -> sampled.put(each.at(), each.bound()));
+        for (Weighed quantile : Distribution.quantiles(share.keys, count)) {
+            Map.Entry<byte[], BsonDocument> previous = sampled.lowerEntry(quantile.at());
+            Map.Entry<byte[], Start> start = Objects.requireNonNull(chunks.floorEntry(quantile.at()));
+            if (!Arrays.equals(quantile.at(), key.highest()) && !Arrays.equals(quantile.at(), start.getKey())) {
+                BsonDocument lower = previous != null && Arrays.compareUnsigned(previous.getKey(), start.getKey()) > 0
+                        ? previous.getValue()
+                        : start.getValue().bound();
+                BsonDocument bound =
+                        key.isHashed(0) ? quantile.bound() : ShortestBound.between(key, lower, quantile.bound());
+                chunks.put(key.bounds().encode(bound), new Start(bound, share.shards.getFirst()));
             }
         }
     }

@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.RESHARDING_CRITICAL_SECTION_TIMEOU
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.log.QuotedValues;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -101,7 +102,8 @@ final class RecipientOperation implements ReshardStream.Owner {
     BsonDocument progress(Optional<StepMeter> verified) {
         boolean caughtUp = isRunning() && isCaughtUp();
         BsonDocument fields = progress.toBson(verified, caughtUp).append("caughtUp", BsonBoolean.valueOf(caughtUp));
-        Optional.ofNullable(failure).ifPresent(error -> fields.append("errmsg", new BsonString(error.getMessage())));
+        Optional.ofNullable(failure)
+                .ifPresent(error -> fields.append("errmsg", new BsonString(QuotedValues.remove(error.getMessage()))));
         return fields;
     }
 

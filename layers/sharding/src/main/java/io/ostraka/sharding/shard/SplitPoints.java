@@ -6,6 +6,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.KeyRange;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.placement.ShortestBound;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.layout.RecordCursor;
 import io.ostraka.node.layout.ShardKeyIndex;
@@ -20,13 +21,14 @@ import java.util.function.Function;
 import org.bson.BsonDocument;
 
 /**
- * Where a range can be split: keys read from the index in order. Documents are taken to be of the collection's mean
+ * Where a range can be split: between keys that are read from the index in order. Documents are taken to be of the collection's mean
  * size, so that none need be read but those at the points.
  *
  * @param points new lower ends in order, all inside the range
  * @param entries how many documents the range holds, owned or not
  * @param bytes how much that is, by the mean
  * @param last the greatest key in the range, if it holds anything
+ * @param beforeLast the point that would separate that key from the others
  * @param truncated whether the scan ended at the last point, so that the other fields describe only that much of the range
  * @param jumboKeys the keys whose documents alone exceed the chunk size
  */
@@ -35,10 +37,12 @@ record SplitPoints(
         long entries,
         long bytes,
         Optional<BsonDocument> last,
+        Optional<BsonDocument> beforeLast,
         boolean truncated,
         List<BsonDocument> jumboKeys) {
     /** Nothing to split. */
-    static final SplitPoints NONE = new SplitPoints(List.of(), 0, 0, Optional.empty(), false, List.of());
+    static final SplitPoints NONE =
+            new SplitPoints(List.of(), 0, 0, Optional.empty(), Optional.empty(), false, List.of());
 
     /** A large chunk is split in batches, so that its first parts can migrate while the rest is scanned. */
     private static final int MAX_POINTS = 100;
@@ -86,7 +90,13 @@ record SplitPoints(
                 new Scan(snapshot.stored(entry), index.get(), key, Math.max(1, partBytes / mean), maxPoints, onEntry);
         scan.run(range, maxKeyBytes / mean);
         return new SplitPoints(
-                scan.points(), scan.entries, scan.entries * mean, scan.lastKey(), scan.isFull(), scan.jumboKeys);
+                scan.points(),
+                scan.entries,
+                scan.entries * mean,
+                scan.lastKey(),
+                scan.boundBeforeLastKey(),
+                scan.isFull(),
+                scan.jumboKeys);
     }
 
     /** The key in the middle of a range, by count; none if the range holds fewer than two keys. */
@@ -103,7 +113,7 @@ record SplitPoints(
             return Optional.of(scan.points().getFirst());
         }
         // All keys from the middle on are equal, so split at that key if a lower one exists.
-        return after(snapshot, entry, key, range, 1, operation).isEmpty() ? Optional.empty() : all.last;
+        return after(snapshot, entry, key, range, 1, operation).isEmpty() ? Optional.empty() : all.beforeLast;
     }
 
     /** Counts index entries and passes them to a {@link SplitPointFinder}. */
@@ -120,6 +130,10 @@ record SplitPoints(
         private long heapBytes;
         private long entries;
         private RecordId lastId;
+
+        /** A record with the key before that of {@code lastId}. */
+        private RecordId previousId;
+
         private byte[] lastPrefix;
         private byte[] partStart;
         private long entriesOfKey;
@@ -165,13 +179,16 @@ record SplitPoints(
             onEntry.run();
 
             entriesOfKey = Arrays.equals(prefix, lastPrefix) ? entriesOfKey + 1 : 1;
+            if (entriesOfKey == 1) {
+                previousId = lastId;
+            }
             lastPrefix = prefix;
             entries++;
             lastId = id;
             int before = finder.count();
             finder.add(prefix);
             if (entries == 1 || finder.count() > before) {
-                startPart(boundOf.apply(id).orElseThrow());
+                startPart(boundBeforeLastKey().orElseThrow());
             }
         }
 
@@ -194,6 +211,14 @@ record SplitPoints(
         boolean isFull() {
             // Two points show that a chunk is too large.
             return points.size() >= maxPoints || (points.size() > 1 && heapBytes >= MAX_HEAP_BYTES);
+        }
+
+        /** Returns the lower bound of a chunk that starts with the last key. */
+        Optional<BsonDocument> boundBeforeLastKey() {
+            Optional<BsonDocument> previous = Optional.ofNullable(previousId).flatMap(boundOf);
+            return previous.isEmpty()
+                    ? lastKey()
+                    : lastKey().map(last -> ShortestBound.between(key, previous.get(), last));
         }
 
         Optional<BsonDocument> lastKey() {

@@ -559,9 +559,11 @@ public final class Splitter {
         boolean top = rising
                 && !found.truncated()
                 && Arrays.equals(chunk.range().max(), table.key().highest());
-        if (top && found.last().isPresent() && isAbove(table.key(), found.last().get(), points.getLast())) {
+        if (top
+                && found.beforeLast().isPresent()
+                && isAbove(table.key(), found.beforeLast().get(), points.getLast())) {
             // The top of a rising key is cut off right below its last document, so that moving it costs nothing.
-            points.add(found.last().get());
+            points.add(found.beforeLast().get());
         }
         // The balancer takes a part for one of average size until it is marked.
         commit(table, chunk, points, chunkBytes)

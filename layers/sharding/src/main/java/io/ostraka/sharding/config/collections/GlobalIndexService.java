@@ -9,6 +9,7 @@ import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.log.QuotedValues;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
@@ -266,7 +267,7 @@ public final class GlobalIndexService implements AutoCloseable {
         }
         Optional.ofNullable(lastError.get())
                 .filter(message -> !message.isEmpty())
-                .ifPresent(message -> operation.append("errmsg", new BsonString(message)));
+                .ifPresent(message -> operation.append("errmsg", new BsonString(QuotedValues.remove(message))));
         return operation;
     }
 
