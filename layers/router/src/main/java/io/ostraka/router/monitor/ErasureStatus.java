@@ -74,7 +74,8 @@ record ErasureStatus(Map<ShardId, Long> erasedBefore, List<Document> holds, bool
                                 name,
                                 "absentHost",
                                 "The host may have the files of former members. Start it. If it is lost, run removeHost, and destroy its files only after that has completed."));
-            } else if (!host.getArray("keptData").isEmpty()) {
+            } else if (!host.getArray("keptData").isEmpty()
+                    || !host.getArray("formerMembers", new BsonArray()).isEmpty()) {
                 holds.add(hold(name, "keptData", "The host keeps the files of a former member. See listHosts."));
             }
         }

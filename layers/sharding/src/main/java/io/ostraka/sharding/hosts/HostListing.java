@@ -139,9 +139,23 @@ public final class HostListing {
                                                                 .orElse(MemberState.DOWN)
                                                                 .name())))
                                 .toList())
+                .append("formerMembers", formerMembers(host, held))
                 .append(
                         "keptData",
                         host.kept().stream().map(HostReport.Kept::directory).toList());
+    }
+
+    /** Returns the replica sets that have replaced a member of this host, which has not set its files aside yet. */
+    private static List<String> formerMembers(Host host, List<ManagedSet> held) {
+        List<String> former = new ArrayList<>();
+        for (HostReport.Local member : host.members()) {
+            if (held.stream()
+                    .noneMatch(set ->
+                            set.name().equals(member.set()) && set.assigned().contains(member.address()))) {
+                former.add(member.set());
+            }
+        }
+        return former;
     }
 
     /** Offers a removal only if that can complete. */

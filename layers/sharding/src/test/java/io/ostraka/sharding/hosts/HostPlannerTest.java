@@ -370,4 +370,20 @@ class HostPlannerTest {
             machine.muted = false;
         });
     }
+
+    @Test
+    void aReturningHostNamesTheMembersThatHaveBeenReplaced() {
+        Machine returning = start(4).getLast();
+        List<String> held = List.copyOf(returning.copies.keySet());
+        returning.running = false;
+        cluster.run(2 * REPLACEMENT);
+        cluster.settle();
+
+        returning.running = true;
+        cluster.run(1);
+
+        assertThat(listed().getList("hosts", Document.class).getLast().getList("formerMembers", String.class))
+                .isNotEmpty()
+                .hasSameSizeAs(held);
+    }
 }
