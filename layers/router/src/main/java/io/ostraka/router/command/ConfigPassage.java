@@ -7,7 +7,6 @@ import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
-import io.ostraka.core.placement.IdHash;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.Forward;
 import io.ostraka.router.gather.MergedCursor;
@@ -16,12 +15,7 @@ import io.ostraka.router.write.WriteTargets;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.function.UnaryOperator;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
-import org.bson.BsonRegularExpression;
-import org.bson.BsonString;
 
 /** Commands over the databases that live on the config servers: passed on as they are. */
 final class ConfigPassage {
@@ -58,31 +52,13 @@ final class ConfigPassage {
 
     /** Passes a command on and answers what the config servers do. */
     RawDocument run(Operation operation, boolean repeatable) {
-        RawDocument command = forwarded(operation);
+        RawDocument command = HiddenIdEntries.exclude(operation.database(), forwarded(operation), services, operation);
         return services.config().set().run(operation.database(), command, Map.of(), repeatable, operation);
     }
 
     private RawDocument forwarded(Operation operation) {
         return new BucketNames(services, operation)
-                .translate(withoutIdEntries(Forward.of(operation).build(), operation));
-    }
-
-    /** Keeps the entries of ID indexes out of listings such as {@code sh.status()}. A query by name or UUID still finds them. */
-    private static RawDocument withoutIdEntries(RawDocument command, Operation operation) {
-        if (!operation.database().equals("config") || !new BsonString("collections").equals(command.get("find"))) {
-            return command;
-        }
-        BsonDocument filter = command.get("filter") instanceof BsonDocument given ? given : new BsonDocument();
-        if (filter.isString("_id") || filter.containsKey("uuid")) {
-            return command;
-        }
-        BsonDocument others = new BsonDocument(
-                "_id",
-                new BsonDocument(
-                        "$not", new BsonRegularExpression("^[^.]+[.]" + IdHash.ENTRIES_PREFIX.replace(".", "[.]"))));
-        return Forward.without(command, Set.of("filter"))
-                .put("filter", new BsonDocument("$and", new BsonArray(List.of(filter, others))))
-                .build();
+                .translate(Forward.of(operation).build());
     }
 
     /** Forwards a {@code findAndModify} with its session, so that a retry is not applied twice. */
@@ -107,7 +83,11 @@ final class ConfigPassage {
 
     private MergedCursor cursor(String database, RawDocument command, boolean tailable, Operation operation) {
         return new MergedCursor(
-                List.of(ShardCursor.onConfig(services.config(), database, command, operation)),
+                List.of(ShardCursor.onConfig(
+                        services.config(),
+                        database,
+                        HiddenIdEntries.exclude(database, command, services, operation),
+                        operation)),
                 new MergedCursor.Shape(Optional.empty(), 0, 0, UnaryOperator.identity(), tailable),
                 services.threads(),
                 services.clock());

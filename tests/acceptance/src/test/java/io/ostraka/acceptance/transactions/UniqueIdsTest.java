@@ -19,6 +19,7 @@ import com.mongodb.client.model.Updates;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Locale;
 import java.util.UUID;
@@ -26,7 +27,9 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.IntStream;
 import org.bson.BsonBinary;
+import org.bson.BsonValue;
 import org.bson.Document;
+import org.bson.conversions.Bson;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.AfterEach;
 import org.junit.jupiter.api.Test;
@@ -327,5 +330,43 @@ class UniqueIdsTest {
         run("{shardCollection: '@.orders', key: {k: 1}}");
         run("{moveRange: '@.orders', min: {k: 10}, max: {k: MaxKey}, toShard: 'shard0'}");
         assertDuplicate("{_id: 1, k: 19}");
+    }
+
+    @Test
+    void everyReadOfTheCatalogHidesTheEntries() {
+        shard("");
+        insert("{_id: 'a', k: 1}");
+        MongoCollection<Document> collections = admin.config("collections");
+        Bson ofDatabase = Filters.regex("_id", "^" + database.getName() + "[.]");
+
+        assertThat(entryCollections()).isOne();
+        assertThat(collections.find(ofDatabase)).hasSize(1);
+        assertThat(collections.countDocuments(ofDatabase)).isOne();
+        assertThat(collections.distinct("_id", ofDatabase, String.class)).hasSize(1);
+        assertThat(admin.config("chunks").distinct("uuid", BsonValue.class))
+                .isSubsetOf(collections.distinct("uuid", BsonValue.class).into(new ArrayList<>()));
+    }
+
+    @Test
+    void theCatalogKeepsNeitherTheIdOfAFailedReshardingNorAKeyAsABound() {
+        shard("uniqueIds: false");
+        insert("{_id: 'ann@example.com', k: 1, email: 'ann@example.com'}");
+        insert("{_id: 'ann@example.com', k: 70, email: 'ann@example.com'}");
+        assertThatThrownBy(() -> run("{reshardCollection: '@.orders', key: {email: 1}}"))
+                .hasMessageContaining("ann@example.com");
+
+        run("{shardCollection: '@.users', key: {email: 1}}");
+        database.getCollection("users")
+                .insertMany(
+                        List.of(new Document("email", "ann@example.com"), new Document("email", "bob@example.com")));
+        run("{split: '@.users', find: {email: 'a'}}");
+
+        assertThat(admin.config("chunks").find(Filters.eq("min.email", "b"))).isNotEmpty();
+        assertThat(admin.config("changelog")
+                        .find(Filters.regex("ns", "^" + database.getName() + "[.]"))
+                        .into(new ArrayList<>())
+                        .toString())
+                .contains("reshardCollection.error")
+                .doesNotContain("@example.com");
     }
 }
