@@ -55,6 +55,9 @@ final class CsvRecords {
             Pattern.compile("(?i)((grand |sub-?)?totals?|sum|summe|gesamt|totale|totaal):?");
     private static final Pattern NO_VALUE = Pattern.compile("(?i)n/?a|nan|null|none|unknown|-+|\\?");
 
+    /** Text such as "about 239.56" is a value, and not the name of a field. */
+    private static final Pattern WITH_NUMBER = Pattern.compile("(?<![\\p{L}\\d_])\\d");
+
     /** A first row of text is a second header if this many rows after it have another type in one column. */
     private static final int ROWS_TO_FIND_HEADER = 20;
 
@@ -180,6 +183,9 @@ final class CsvRecords {
             return;
         }
         Row first = firstRows.getFirst();
+        if (first.cells().stream().anyMatch(cell -> WITH_NUMBER.matcher(cell).find())) {
+            return;
+        }
         for (int i = 0; i < first.cells().size(); i++) {
             int column = i;
             String cell = first.cells().get(i);

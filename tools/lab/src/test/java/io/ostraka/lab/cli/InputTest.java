@@ -381,6 +381,13 @@ class InputTest {
     }
 
     @Test
+    void csvWhoseFirstRowDescribesANumberIsAccepted() throws IOException {
+        LabRun run = cleanOrders("day,customer,price\nunknown,walk-in,about 239.56", "");
+        assertThat(run.err()).doesNotContain("second header");
+        assertThat(run.out()).contains("has both numbers and text");
+    }
+
+    @Test
     void csvWithASecondHeaderIsRejected() throws IOException {
         assertThat(cleanOrders("Order,Buyer,Payment\nday,customer,price", "").err())
                 .contains("c.csv:2: this line looks like a second header");
