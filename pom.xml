@@ -91,6 +91,7 @@
     <test.memory>-Xmx1g</test.memory>
     <!-- Short tests end before the optimizing compiler pays off. -->
     <test.jit>1</test.jit>
+    <test.jvm>-XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit}</test.jvm>
     <test.opens></test.opens>
     <!-- Huge pages, which only Linux has, save page faults. The compiler's own output needs no verification. -->
     <test.speed>-XX:+IgnoreUnrecognizedVMOptions -XX:+UseTransparentHugePages -Xlog:pagesize=off -XX:+UnlockDiagnosticVMOptions -XX:-BytecodeVerificationRemote</test.speed>
@@ -176,7 +177,7 @@
           <artifactId>maven-surefire-plugin</artifactId>
           <version>3.7.0</version>
           <configuration>
-            <argLine>@{test.agent} ${test.memory} ${test.speed} -XX:+UseSerialGC -XX:TieredStopAtLevel=${test.jit} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
+            <argLine>@{test.agent} ${test.memory} ${test.speed} ${test.jvm} -XX:ReservedCodeCacheSize=240m --enable-native-access=ALL-UNNAMED --sun-misc-unsafe-memory-access=allow ${test.opens} -Dostraka.fork=${surefire.forkNumber}</argLine>
             <systemPropertyVariables><ostraka.checked>true</ostraka.checked></systemPropertyVariables>
             <runOrder>${test.order}</runOrder>
             <trimStackTrace>false</trimStackTrace>
@@ -378,6 +379,15 @@
       <id>part</id>
       <activation><property><name>ostraka.part</name></property></activation>
       <properties><test.groups>long | scaled</test.groups></properties>
+    </profile>
+    <profile>
+      <!-- This part also repeats its default tests, with the launcher's JVM options and the optimizing compiler. -->
+      <id>as-released</id>
+      <activation><property><name>ostraka.part</name><value>6</value></property></activation>
+      <properties>
+        <test.groups></test.groups>
+        <test.jvm>@${maven.multiModuleProjectDirectory}/packaging/conf/jvm-required.options @${maven.multiModuleProjectDirectory}/packaging/conf/jvm.options</test.jvm>
+      </properties>
     </profile>
     <profile>
       <!-- Everything ./ostraka test asks for beyond compiling and testing; -Dquick switches it off between edits. -->

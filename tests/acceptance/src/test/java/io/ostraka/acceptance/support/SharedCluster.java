@@ -4,10 +4,13 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import io.ostraka.core.memory.MemoryPool;
+import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.server.embedded.ClusterSettings;
 import io.ostraka.server.embedded.EmbeddedCluster;
 import java.time.Duration;
 import java.util.List;
+import java.util.stream.Stream;
 import org.bson.Document;
 import org.junit.jupiter.api.extension.ExtensionContext;
 import org.junit.jupiter.api.extension.ParameterContext;
@@ -86,6 +89,19 @@ public final class SharedCluster implements ParameterResolver {
                 shared.client.close();
                 shared.cluster.close();
             }
+            try {
+                Awaiting.await(() -> reservations().isEmpty());
+            } catch (AssertionError e) {
+                throw new AssertionError("The run has left memory reserved: " + reservations(), e);
+            }
         }
+    }
+
+    /** Every server of this JVM has stopped, so whatever is still reserved has no owner. */
+    private static List<String> reservations() {
+        return Stream.of(MemoryUse.values())
+                .filter(use -> MemoryPool.HEAP.reserved(use) != 0)
+                .map(use -> use.label() + ": " + MemoryPool.HEAP.reserved(use))
+                .toList();
     }
 }
