@@ -6,8 +6,10 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
+import org.bson.BsonInt64;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -20,10 +22,16 @@ import org.jspecify.annotations.NullMarked;
  * @param repeatable whether later requests read at this time too, as those of a join do
  * @param allowSecondary whether a secondary may answer once it has reached the time
  * @param mayFallBack whether the client prefers each shard's latest state to a long wait
+ * @param ageNanos for a request of a join, how long before it was sent its read began
  */
 @NullMarked
 public record SharedSnapshot(
-        BsonTimestamp time, boolean verify, boolean repeatable, boolean allowSecondary, boolean mayFallBack) {
+        BsonTimestamp time,
+        boolean verify,
+        boolean repeatable,
+        boolean allowSecondary,
+        boolean mayFallBack,
+        OptionalLong ageNanos) {
     private static final String FIELD = "$snapshot";
     private static final String OBSTACLE = "obstacle";
 
@@ -69,7 +77,10 @@ public record SharedSnapshot(
                 options.containsKey("verify"),
                 options.containsKey("repeatable"),
                 options.containsKey("allowSecondary"),
-                options.containsKey("mayFallBack")));
+                options.containsKey("mayFallBack"),
+                options.get("ageNanos") instanceof BsonInt64 age
+                        ? OptionalLong.of(age.getValue())
+                        : OptionalLong.empty()));
     }
 
     public RawBuilder addTo(RawBuilder command) {
@@ -86,6 +97,7 @@ public record SharedSnapshot(
         if (mayFallBack) {
             command.put("mayFallBack", true);
         }
+        ageNanos.ifPresent(age -> command.put("ageNanos", age));
         return command.close();
     }
 }

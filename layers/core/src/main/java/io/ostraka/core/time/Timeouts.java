@@ -41,7 +41,7 @@ public enum Timeouts {
     CLUSTER_TIME(Period.HALF_MINUTE, "`afterClusterTime`, or a prepared transaction's outcome", "`ExceededTimeLimit`"),
     SHARED_SNAPSHOT(
             Period.TWO_SECONDS,
-            "In a read of several shards that accepts less: a prepared transaction's outcome, or a stalled primary",
+            "In a read of several shards with read concern `available`, `allowPartialResults` or a read preference: a prepared transaction's outcome, or a stalled primary",
             "The read continues [without a common snapshot](../concepts/consistency.md#reads-of-several-shards)"),
     SEARCH_BUILD(
             Period.FIVE_SECONDS,

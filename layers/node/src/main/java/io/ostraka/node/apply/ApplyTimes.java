@@ -14,6 +14,9 @@ public final class ApplyTimes {
     /** A merged sample spans at most this fraction of its age. That leaves room for samples over a century. */
     private static final int PRECISION = 32;
 
+    /** Another monotonic clock may run faster than this member's, by at most this fraction. */
+    private static final long DRIFT_DIVISOR = 1_000;
+
     private static final long NONE_PREPARED = Long.MAX_VALUE;
 
     /** From each moment until the next one, the applied time was at most the corresponding element of {@code times}. */
@@ -51,6 +54,11 @@ public final class ApplyTimes {
             undecided[last] = undecided[i];
         }
         size = last + 1;
+    }
+
+    /** Returns the latest moment at which an operation can have begun, given its age on another clock when its request was sent. */
+    public static long startOf(long arrivalNanos, long ageNanos) {
+        return arrivalNanos - ageNanos + ageNanos / DRIFT_DIVISOR;
     }
 
     /** Returns a cluster time that covers every write that had been applied at a moment. */

@@ -37,12 +37,7 @@ public final class LaterWrites implements AutoCloseable {
         this.scope = scope;
     }
 
-    /** Returns when the first such write was applied, or empty if a scope has the same documents in {@code latest} as at the time. */
-    public static OptionalLong first(Snapshots snapshots, Snapshot latest, long time, ReadScope scope) {
-        return first(snapshots, latest, time, latest.time(), scope);
-    }
-
-    /** Searches only the writes that were applied up to a limit. */
+    /** Returns when the first such write was applied, or empty if none up to a limit has changed a scope. */
     public static OptionalLong first(Snapshots snapshots, Snapshot latest, long time, long limit, ReadScope scope) {
         if (Long.compareUnsigned(latest.oplogFrom(), time + 1) > 0) {
             return OptionalLong.of(time + 1);

@@ -3,6 +3,7 @@ package io.ostraka.node.transaction;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.node.apply.ApplyTimes;
 import io.ostraka.node.prepared.LaterWrites;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
@@ -17,9 +18,6 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class SnapshotVerifier {
-    /** The router's monotonic clock may run faster than this member's, by at most this fraction. */
-    private static final long DRIFT_DIVISOR = 1_000;
-
     private final Snapshots snapshots;
     private final long snapshotTime;
     private final long primaryFirstTime;
@@ -37,7 +35,7 @@ final class SnapshotVerifier {
     void onStatement(Operation statement) {
         OptionalLong age = ParticipantOptions.ageNanos(statement);
         if (age.isPresent()) {
-            long began = statement.startedNanos() - age.getAsLong() + age.getAsLong() / DRIFT_DIVISOR;
+            long began = ApplyTimes.startOf(statement.startedNanos(), age.getAsLong());
             if (beganNanos.isEmpty() || began - beganNanos.getAsLong() < 0) {
                 beganNanos = OptionalLong.of(began);
             }

@@ -8,11 +8,13 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.plan.SnapshotSource;
 import java.util.HashSet;
 import java.util.Optional;
+import java.util.OptionalLong;
 import java.util.Set;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -36,6 +38,8 @@ public final class ReadSnapshot implements SnapshotSource {
     private final Optional<BsonTimestamp> sessionTime;
     private final boolean allowsSecondaries;
     private final boolean mayFallBack;
+    private final Clock clock;
+    private final long startedNanos;
 
     /** The shards that have reported their time since the read began, and before its time was chosen. */
     private final Set<ShardId> reported = new HashSet<>();
@@ -60,6 +64,8 @@ public final class ReadSnapshot implements SnapshotSource {
         sessionTime = ReadTimes.sessionTime(operation);
         allowsSecondaries = !ReadTimes.readsPrimary(operation);
         mayFallBack = ReadTimes.acceptsLess(operation);
+        clock = operation.deadline().clock();
+        startedNanos = operation.startedNanos();
         if (operation.isInTransaction() || SnapshotTime.of(operation).isPresent()) {
             mode = Mode.NONE;
         } else if (ReadTimes.prefersPrimary(operation)) {
@@ -124,7 +130,8 @@ public final class ReadSnapshot implements SnapshotSource {
                 mode == Mode.PRIMARIES && !reported.contains(shard),
                 joins || mode == Mode.ANY_MEMBERS,
                 mode == Mode.ANY_MEMBERS,
-                mayFallBack);
+                mayFallBack,
+                joins ? OptionalLong.of(clock.nanos() - startedNanos) : OptionalLong.empty());
     }
 
     /**
@@ -142,7 +149,8 @@ public final class ReadSnapshot implements SnapshotSource {
         } else if (obstacle.isPresent()) {
             StaleRetry.pause(++repeats, operation);
         } else if (fixed) {
-            // A shard that has to verify the time did not reply when the read began.
+            // A shard that has to verify the time did not reply when the read began. A retry asks it again.
+            times.forgetSilence(contacted);
             giveUp(
                     error.code() == ErrorCode.SNAPSHOT_UNAVAILABLE ? Obstacle.NO_PRIMARY : Obstacle.EXPIRED_HISTORY,
                     error);
@@ -164,7 +172,7 @@ public final class ReadSnapshot implements SnapshotSource {
         if (!mayFallBack) {
             ErrorCode code = Obstacle.of(error).isPresent() ? ErrorCode.EXCEEDED_TIME_LIMIT : error.code();
             throw code.because(
-                    "Cannot read one snapshot of several shards. Retry, or use read concern 'available' to accept part of a transaction. Cause: %s",
+                    "Cannot read one snapshot of several shards. Retry, or use read concern 'available' to read each shard's latest state. Cause: %s",
                     String.valueOf(error.getMessage()));
         }
         times.counters().fellBack(obstacle);

@@ -39,6 +39,11 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class ReadTimes {
     private static final RawDocument PING = new RawBuilder().put("ping", 1).build();
+
+    /** Any member replies to a ping, but only a primary has the time of every write. This collection does not exist. */
+    private static final RawDocument READ_ON_PRIMARY =
+            new RawBuilder().put("count", "clusterTime").build();
+
     private static final long PING_TIMEOUT_MILLIS = 2_000;
 
     /** A read may not need a shard that it asks for its time, so it waits briefly, and later reads skip that shard for a while. */
@@ -96,7 +101,8 @@ public final class ReadTimes {
     private void awaitTimeOf(ShardId shard, Operation operation) {
         try {
             var _ = shards.get(shard, operation)
-                    .runOnPrimary("admin", PING, Map.of(), true, operation.task("ping", operation.deadline()));
+                    .runOnPrimary(
+                            "admin", READ_ON_PRIMARY, Map.of(), true, operation.task("ping", operation.deadline()));
         } catch (CommandException error) {
             operation.checkAlive();
             if (error.code() != ErrorCode.SHARD_NOT_FOUND) {
@@ -188,13 +194,13 @@ public final class ReadTimes {
         var _ = threads.all(Stream.concat(
                         Stream.of(Shards.CATALOG),
                         only.map(Set::stream).orElseGet(() -> shards.known(bounded).stream()))
-                .<Callable<Boolean>>map(shard -> () -> ping(shard, bounded))
+                .<Callable<Boolean>>map(shard -> () -> ping(shard, PING, bounded))
                 .toList());
     }
 
-    private boolean ping(ShardId shard, Operation bounded) {
+    private boolean ping(ShardId shard, RawDocument command, Operation bounded) {
         try {
-            var _ = shards.get(shard, bounded).run("admin", PING, Map.of(), true, bounded);
+            var _ = shards.get(shard, bounded).run("admin", command, Map.of(), true, bounded);
             return true;
         } catch (CommandException unreachable) {
             return false;
@@ -209,7 +215,7 @@ public final class ReadTimes {
         List<ShardId> asked =
                 wanted.stream().filter(shard -> !silent.containsKey(shard)).toList();
         List<Boolean> replied = threads.all(asked.stream()
-                .<Callable<Boolean>>map(shard -> () -> ping(shard, bounded))
+                .<Callable<Boolean>>map(shard -> () -> ping(shard, READ_ON_PRIMARY, bounded))
                 .toList());
         Set<ShardId> reported = new HashSet<>();
         for (int i = 0; i < asked.size(); i++) {
@@ -221,6 +227,11 @@ public final class ReadTimes {
         }
         operation.checkAlive();
         return reported;
+    }
+
+    /** Makes the next read ask these shards for their times, even if they were silent a moment ago. */
+    void forgetSilence(Collection<ShardId> replied) {
+        replied.forEach(silent::remove);
     }
 
     /** Concurrent callers share their requests, so that many joins do not multiply them. */

@@ -155,6 +155,25 @@ class ReadSnapshotTest {
     }
 
     @Test
+    void aJoinKeepsItsSnapshotIfAShardWasSlowToReportItsTime() {
+        MongoCollection<Document> ids = data.database().getCollection("ids");
+        ids.insertMany(
+                IntStream.range(0, 30).mapToObj(id -> new Document("_id", id)).toList());
+        Admin shard = new Admin(cluster.client("shard2"));
+        shard.run(
+                "{configureFailPoint: 'failCommand', mode: {times: 1}, data: {failCommands: ['count'], failInternalCommands: true, blockConnection: true, blockTimeMS: 700}}");
+
+        try (MongoCursor<Document> cursor =
+                ids.aggregate(joinOfEach()).batchSize(1).cursor()) {
+            things.updateMany(new Document(), inc("n", 1));
+            assertThat(cursor)
+                    .toIterable()
+                    .hasSize(30)
+                    .allMatch(each -> each.get("n").equals(List.of(0)));
+        }
+    }
+
+    @Test
     void aJoinThatOutlastsTheHistoryFailsUnlessItsClientAcceptsCurrentData(@TempDir Path directory) {
         try (SkewedCluster own = new SkewedCluster(directory)) {
             ThreeShards expiring = ThreeShards.create(own.client("router1"));

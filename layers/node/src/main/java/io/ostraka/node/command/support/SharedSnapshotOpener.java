@@ -7,6 +7,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Timeouts;
+import io.ostraka.node.apply.ApplyTimes;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.prepared.LaterWrites;
 import io.ostraka.node.prepared.PreparedReads;
@@ -71,9 +72,29 @@ final class SharedSnapshotOpener {
     }
 
     /**
+     * Returns a time that covers the writes that can have been acknowledged before a read began. A join's requests arrive long after
+     * that, and it cannot start again, so later writes must not count against it.
+     */
+    long lastAcknowledged(SharedSnapshot request, Operation operation) {
+        long arrival = snapshots.time();
+        if (!request.verify()
+                || request.ageNanos().isEmpty()
+                || units.ifPrimary().isEmpty()) {
+            return arrival;
+        }
+        long began =
+                ApplyTimes.startOf(operation.startedNanos(), request.ageNanos().getAsLong());
+        // As a secondary, this member applied writes only after they had been acknowledged.
+        boolean wasPrimary = Long.compareUnsigned(
+                        snapshots.applyTimes().appliedBy(began), units.primary().firstTime())
+                >= 0;
+        return wasPrimary ? snapshots.applyTimes().decidedBy(began) : arrival;
+    }
+
+    /**
      * Opens the snapshot once the proposals have ended. Throws SnapshotUnavailable if it would lack an acknowledged write.
      *
-     * @param arrival the time of the last write that was applied when the request arrived
+     * @param arrival the result of {@link #lastAcknowledged} when the request arrived
      */
     Snapshot open(SharedSnapshot request, long arrival, ReadScope scope, Operation operation) {
         long time = request.time().getValue();
@@ -92,7 +113,7 @@ final class SharedSnapshotOpener {
             // A repeatable read can be routed after a migration that followed its time, so it needs the ownership of
             // that time.
             changed = uncertain || !request.repeatable()
-                    ? LaterWrites.first(snapshots, latest, time, scope)
+                    ? LaterWrites.first(snapshots, latest, time, request.repeatable() ? arrival : latest.time(), scope)
                     : OptionalLong.empty();
         } catch (RuntimeException error) {
             latest.close();
@@ -103,8 +124,7 @@ final class SharedSnapshotOpener {
         }
         latest.close();
         if (uncertain && changed.isPresent() && Long.compareUnsigned(changed.getAsLong(), arrival) <= 0) {
-            throw ErrorCode.SNAPSHOT_UNAVAILABLE.because(
-                    "This shard has acknowledged writes after the snapshot's time");
+            throw ErrorCode.SNAPSHOT_UNAVAILABLE.because("A shard has acknowledged writes after the snapshot's time");
         }
         return snapshots
                 .at(time)

@@ -431,7 +431,7 @@ public final class SnapshotOpener {
         if (request.verify()) {
             awaitPrepared(operation, scope);
         }
-        long arrival = snapshots.time();
+        long arrival = shared.lastAcknowledged(request, operation);
         if (parts.set().group().leadership().isPresent()) {
             shared.awaitProposals(request, scope, operation);
         } else if (request.allowSecondary()) {
