@@ -234,8 +234,8 @@ public final class BatchWriter {
     }
 
     /**
-     * Sends the statements of each shard at once. Even in an unordered batch, those that can concern one document keep their order, so
-     * no statement is sent while an earlier one for its shard is still pending.
+     * Sends the statements of each shard at once. Even in an unordered batch they keep their order within a shard, as in MongoDB,
+     * because applications send several changes of one document.
      */
     private void all() {
         Map<ShardId, ShardBatch> batches = new LinkedHashMap<>();
@@ -363,11 +363,14 @@ public final class BatchWriter {
             if (kind() == TargetCounters.Kind.UPDATE) {
                 new CrossShardStatement(services, namespace).complete(reply, operation);
                 if (operation.isInTransaction() && reply.errors().isEmpty()) {
-                    upsertedIds.checkAfterInsert(
-                            reply.upserts().stream()
-                                    .map(upsert -> indexes.get(upsert.position()))
-                                    .toList(),
-                            routing);
+                    List<Integer> inserted = reply.upserts().stream()
+                            .map(upsert -> indexes.get(upsert.position()))
+                            .toList();
+                    Optional<EntryWriter.Duplicate> duplicate = upsertedIds.checkAfterInsert(inserted, routing);
+                    if (duplicate.isPresent()) {
+                        fail(duplicate.get().statement(), duplicate.get().error());
+                        return;
+                    }
                 }
             } else if (operation.isInTransaction()) {
                 Optional<EntryWriter.Duplicate> duplicate = new EntryWriter(services, namespace, operation)
@@ -424,7 +427,7 @@ public final class BatchWriter {
     private boolean mayInsert(int index) {
         try {
             if (pending.contains(index)) {
-                upsertedIds.checkBeforeInsert(index, pending.tailSet(index, false), routing);
+                upsertedIds.checkBeforeInsert(index, pending, routing);
             }
             return true;
         } catch (CommandException error) {

@@ -135,13 +135,14 @@ final class FilteredWrite {
     }
 
     /** Whether this may be an upsert that names the ObjectId or UUID of its new document. It parses nothing, and errs toward true. */
-    boolean mayNameGeneratedId() {
+    boolean mayNameGeneratedId(RawDocument request) {
         if (!upsert) {
             return false;
         }
         RawCursor id = statement.filter().find("_id");
         if (id == null || id.isDocument() || id.type() == BsonType.REGULAR_EXPRESSION) {
-            return mentionsId(statement.raw());
+            RawCursor let = request.find("let");
+            return mentionsId(statement.raw()) || (let != null && let.isDocument() && mentionsId(let.document()));
         }
         // If the filter has nothing else, a document with that _id matches wherever it is.
         return !IdHash.isChosen(id) && !hasOneField(statement.filter());

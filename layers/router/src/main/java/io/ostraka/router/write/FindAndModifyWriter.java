@@ -17,6 +17,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -119,7 +120,7 @@ final class FindAndModifyWriter {
                         operation.database(), List.of(upsertedIds.hold(request, List.of(0), routing)), operation)
                 .getFirst();
         if (answer instanceof ShardAnswer.Failed failed && HeldInserts.isCauseOf(failed.error())) {
-            upsertedIds.checkBeforeInsert(0, List.of(), routing);
+            upsertedIds.checkBeforeInsert(0, new TreeSet<>(Set.of(0)), routing);
             return send(request, routing);
         }
         if (answer instanceof ShardAnswer.Failed failed
@@ -129,7 +130,9 @@ final class FindAndModifyWriter {
         crossShard.complete(ShardWriteReply.parse(answer.replyOrThrow()), operation);
         if (operation.isInTransaction()
                 && answer.replyOrThrow().find("lastErrorObject").document().find("upserted") != null) {
-            upsertedIds.checkAfterInsert(List.of(0), routing);
+            upsertedIds.checkAfterInsert(List.of(0), routing).ifPresent(duplicate -> {
+                throw duplicate.error();
+            });
         }
         return Optional.of(Forward.reply(answer.replyOrThrow()));
     }

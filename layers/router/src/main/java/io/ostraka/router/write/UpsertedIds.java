@@ -11,15 +11,16 @@ import io.ostraka.query.collation.Collation;
 import io.ostraka.router.gather.ReadForWrite;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardRequest;
+import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.Routing;
 import java.util.ArrayList;
 import java.util.BitSet;
-import java.util.Collection;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.IntFunction;
@@ -27,6 +28,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps an upsert from repeating an ObjectId or UUID that its request names, as when an application saves a document under another shard
@@ -38,12 +40,27 @@ final class UpsertedIds {
     /** One search covers this many of a batch's statements. */
     private static final int MAX_STATEMENTS = 1_000;
 
-    private record NewId(BsonValue id, ShardId owner) {}
+    private record NewId(BsonValue id, ShardId owner) {
+        /** The owner of the new document checks its own documents. */
+        boolean isFreeOf(Map<BsonValue, Set<ShardId>> holders) {
+            return holders.getOrDefault(id, Set.of()).stream().allMatch(owner::equals);
+        }
+
+        void addTo(Map<BsonValue, Set<ShardId>> holders) {
+            holders.computeIfAbsent(id, _ -> new HashSet<>()).add(owner);
+        }
+    }
 
     private final ScatterGather gather;
     private final IntFunction<Optional<FilteredWrite>> upserts;
     private final Operation operation;
     private final Set<Integer> cleared = new HashSet<>();
+
+    /** The IDs of the cleared statements, which no search finds until they have run. */
+    private final Map<Integer, NewId> claims = new HashMap<>();
+
+    /** Each further search would wait for the same shard again. */
+    private @Nullable CommandException failedSearch;
 
     /** The statements whose {@code _id} was taken when a search covered them in advance. */
     private final Set<Integer> suspects = new HashSet<>();
@@ -70,51 +87,57 @@ final class UpsertedIds {
                 && !cleared.contains(index)
                 && !routing.idIndexes().isEmpty()
                 && routing.table().orElseThrow().shards().size() > 1
-                && upsert.get().mayNameGeneratedId();
+                && upsert.get().mayNameGeneratedId(operation.request());
     }
 
     /**
-     * Lets a statement insert, or throws DuplicateKey. The same search clears the following statements, unless an earlier one is about to
-     * insert their {@code _id} on another shard.
+     * Clears a statement, or throws DuplicateKey. It stays held while an earlier one is about to insert its {@code _id} on another shard.
+     * The same search clears the following statements in advance.
+     *
+     * @param pending the statements that have not run
      */
-    void checkBeforeInsert(int index, Collection<Integer> following, Routing routing) {
+    void checkBeforeInsert(int index, NavigableSet<Integer> pending, Routing routing) {
         if (!needsCheck(index, routing)) {
             return;
         }
         Map<Integer, NewId> wanted = new LinkedHashMap<>();
-        Set<Integer> checked = new HashSet<>(Set.of(index));
-        addNewId(wanted, index, routing);
-        if (!suspects.contains(index)) {
-            int left = MAX_STATEMENTS;
-            for (int later : following) {
-                if (--left == 0) {
-                    break;
-                }
-                if (needsCheck(later, routing) && checked.add(later)) {
-                    addNewId(wanted, later, routing);
-                }
+        Set<Integer> checked = new HashSet<>();
+        for (int statement : pending.tailSet(index, true)) {
+            if (upserts.apply(statement).isPresent()) {
+                addNewId(wanted, statement, routing);
+            }
+            checked.add(statement);
+            if (checked.size() == MAX_STATEMENTS || suspects.contains(index)) {
+                break;
             }
         }
         Map<BsonValue, Set<ShardId>> holders =
                 find(wanted.values().stream().map(NewId::id).toList(), routing);
-        wanted.forEach((statement, next) -> {
-            Set<ShardId> shards = holders.computeIfAbsent(next.id(), _ -> new HashSet<>());
-            // The owner of the new document checks its own documents.
-            if (shards.stream().allMatch(next.owner()::equals)) {
-                shards.add(next.owner());
-            } else {
-                checked.remove(statement);
-                suspects.add(statement);
+        NewId own = wanted.get(index);
+        if (own != null && !own.isFreeOf(holders)) {
+            throw duplicate(index, routing);
+        }
+        claims.keySet().retainAll(pending);
+        claims.forEach((statement, claim) -> {
+            if (statement < index) {
+                claim.addTo(holders);
             }
         });
         cleared.addAll(checked);
-        if (!cleared.contains(index)) {
-            throw duplicate(index, routing);
-        }
+        wanted.forEach((statement, next) -> {
+            if (next.isFreeOf(holders)) {
+                next.addTo(holders);
+                claims.put(statement, next);
+            } else {
+                cleared.remove(statement);
+                claims.remove(statement);
+                suspects.add(statement);
+            }
+        });
     }
 
-    /** Throws DuplicateKey if a statement of a client's transaction has inserted an {@code _id} that another shard has. */
-    void checkAfterInsert(List<Integer> inserted, Routing routing) {
+    /** Returns the first statement of a client's transaction that has inserted an {@code _id} that another shard has. */
+    Optional<EntryWriter.Duplicate> checkAfterInsert(List<Integer> inserted, Routing routing) {
         Map<Integer, NewId> wanted = new LinkedHashMap<>();
         for (int index : inserted) {
             if (needsCheck(index, routing)) {
@@ -123,11 +146,12 @@ final class UpsertedIds {
         }
         Map<BsonValue, Set<ShardId>> holders =
                 find(wanted.values().stream().map(NewId::id).toList(), routing);
-        wanted.forEach((index, next) -> {
-            if (holders.getOrDefault(next.id(), Set.of()).size() > 1) {
-                throw duplicate(index, routing);
+        for (Map.Entry<Integer, NewId> each : wanted.entrySet()) {
+            if (!each.getValue().isFreeOf(holders)) {
+                return Optional.of(new EntryWriter.Duplicate(each.getKey(), duplicate(each.getKey(), routing)));
             }
-        });
+        }
+        return Optional.empty();
     }
 
     private void addNewId(Map<Integer, NewId> wanted, int index, Routing routing) {
@@ -163,7 +187,7 @@ final class UpsertedIds {
                     new ShardRequest(shard, routing.addVersions(find, shard).build(), Map.of(), true);
             requests.add(operation.isInTransaction() ? request : ReadForWrite.of(request));
         }
-        List<RawDocument> replies = gather.replies(routing.namespace().database(), requests, operation);
+        List<RawDocument> replies = send(routing.namespace().database(), requests);
         for (int i = 0; i < replies.size(); i++) {
             for (BsonValue found : replies.get(i).get("cursor").asDocument().getArray("firstBatch")) {
                 holders.computeIfAbsent(found.asDocument().get("_id"), _ -> new HashSet<>())
@@ -171,6 +195,20 @@ final class UpsertedIds {
             }
         }
         return holders;
+    }
+
+    private List<RawDocument> send(String database, List<ShardRequest> requests) {
+        if (failedSearch != null) {
+            throw failedSearch;
+        }
+        try {
+            return gather.replies(database, requests, operation);
+        } catch (CommandException error) {
+            if (!StaleRetry.isStale(error)) {
+                failedSearch = error;
+            }
+            throw error;
+        }
     }
 
     private CommandException duplicate(int index, Routing routing) {

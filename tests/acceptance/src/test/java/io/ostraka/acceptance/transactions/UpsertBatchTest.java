@@ -80,6 +80,10 @@ class UpsertBatchTest {
                 () -> things.replaceOne(new Document("absent", true), moved, UPSERT),
                 () -> things.updateOne(new Document("k", 70), onInsert, new UpdateOptions().upsert(true)),
                 () -> things.updateMany(new Document("k", 70), onInsert, new UpdateOptions().upsert(true)),
+                () -> things.updateOne(
+                        new Document("k", 70),
+                        List.of(new Document("$replaceWith", "$$next")),
+                        new UpdateOptions().upsert(true).let(new Document("next", moved))),
                 () -> things.findOneAndReplace(moved, moved, new FindOneAndReplaceOptions().upsert(true)),
                 () -> inTransaction(session -> things.replaceOne(session, moved, moved, UPSERT)),
                 () -> inTransaction(session ->
@@ -113,6 +117,28 @@ class UpsertBatchTest {
                 .extracting(BulkWriteError::getIndex)
                 .isEqualTo(ordered ? List.of(40) : List.of(40, 41));
         assertThat(things.countDocuments()).isEqualTo(ordered ? 41 : 42);
+    }
+
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void oneBatchDoesNotInsertAnIdTwice(boolean ordered) {
+        ObjectId other = new ObjectId(1, 1);
+        List<List<WriteModel<Document>>> batches = List.of(
+                List.of(save(ID, 1), save(ID, 70)),
+                List.of(
+                        save(new ObjectId(2, 2), 1),
+                        new ReplaceOneModel<>(new Document("_id", other), new Document("k", 1), UPSERT),
+                        save(other, 70)));
+
+        assertThat(batches)
+                .allSatisfy(batch -> assertThatThrownBy(
+                                () -> things.bulkWrite(batch, new BulkWriteOptions().ordered(ordered)))
+                        .isInstanceOfSatisfying(
+                                MongoBulkWriteException.class,
+                                error -> assertThat(error.getWriteErrors())
+                                        .extracting(BulkWriteError::getIndex)
+                                        .containsExactly(batch.size() - 1)));
+        assertThat(things.countDocuments()).isEqualTo(3);
     }
 
     @Test
