@@ -198,6 +198,9 @@ public final class RoleBasedAccess implements AccessControl {
             permit.noteHint(database.getValue(), body);
         }
         try {
+            if (name.equals("analyzeShardKey")) {
+                return permit.visible(List.of(run.apply(body))).getFirst();
+            }
             return name.equals("explain") ? ViewExplain.run(body, permit, run) : run.apply(body);
         } catch (CommandException error) {
             throw permit.visible(error);

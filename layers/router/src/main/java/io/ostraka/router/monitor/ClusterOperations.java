@@ -12,6 +12,7 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.command.dispatch.OperationDescription;
 import io.ostraka.command.dispatch.TenantUsage;
 import io.ostraka.command.request.cluster.KeySamplesRequest;
+import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.placement.ShardId;
 import java.util.ArrayList;
 import java.util.Comparator;
@@ -61,8 +62,8 @@ final class ClusterOperations {
             ClusterProcess process = all.get(i);
             replies.get(i)
                     .ifPresentOrElse(
-                            reply -> list(section(reply, "cursor"), "firstBatch")
-                                    .forEach(operation -> operations.add(describe(process, operation))),
+                            reply -> visible(list(section(reply, "cursor"), "firstBatch"), probe)
+                                    .forEach(operation -> operations.add(describe(process, operation.toBson()))),
                             () -> missing.add(process.host()));
         }
         List<Document> longest = operations.stream()
@@ -75,6 +76,14 @@ final class ClusterOperations {
         return new Document("operations", longest)
                 .append("more", operations.size() > MAX_OPERATIONS)
                 .append("missingMembers", missing);
+    }
+
+    /** The processes trust this router, and return every value. */
+    private static List<RawDocument> visible(List<BsonDocument> operations, ClusterProbe probe) {
+        return probe.operation
+                .client()
+                .permit()
+                .visible(operations.stream().map(RawDocument::of).toList());
     }
 
     private static Document request() {

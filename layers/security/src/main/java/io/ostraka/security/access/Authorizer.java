@@ -121,6 +121,11 @@ public final class Authorizer {
         BiConsumer<Caller, Fields> rule = rules.get(command.name());
         if (rule == null) {
             checkDeclared(command.needs(), fields, caller);
+            if (command.name().equals("clusterOperations")) {
+                CommandValues.hideFrom(caller, Resource.ofDatabase("admin"));
+            } else if (command.name().equals("analyzeShardKey")) {
+                CommandValues.hideFrom(caller, Resource.ofNamespace(fields.ownString()));
+            }
         } else {
             Unambiguous.command(fields);
             rule.accept(caller, fields);

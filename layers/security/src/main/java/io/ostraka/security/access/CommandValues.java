@@ -5,15 +5,20 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.security.privilege.Privileges;
 import io.ostraka.security.privilege.Resource;
 import java.util.List;
+import java.util.Map;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
-/** Hides the values of other users' commands in a listing, as the log does, unless the caller may read their collection. */
+/** Hides the values of other users' commands and documents in a listing, as the log does, unless the caller may read their collection. */
 @NullMarked
 final class CommandValues {
-    private static final List<String> COMMAND_FIELDS = List.of("command", "originatingCommand", "cmd");
-    private static final List<String> VALUE_FIELDS = List.of("createdFromQuery", "diff");
+    private static final List<String> COMMAND_FIELDS =
+            List.of("command", "originatingCommand", "cmd", "representativeQuery");
+    private static final List<String> VALUE_FIELDS =
+            List.of("createdFromQuery", "diff", "filter", "indexBounds", "value");
 
     private CommandValues() {}
 
@@ -30,6 +35,10 @@ final class CommandValues {
             return true;
         }
         Resource target = source;
+        if (row.get("representativeQuery") instanceof BsonDocument query
+                && query.get("$db") instanceof BsonString database) {
+            target = Resource.ofDatabase(database.getValue());
+        }
         if (row.get("ns") instanceof BsonString namespace) {
             String[] names = namespace.getValue().split("\\.", 2);
             // A command on admin, such as bulkWrite, can carry the values of any database.
@@ -47,20 +56,23 @@ final class CommandValues {
     private static RawDocument redact(RawDocument row) {
         BsonDocument fields = row.toBson();
         redact(fields);
-        if (fields.get("cursor") instanceof BsonDocument cursor) {
-            redact(cursor);
-        }
         return RawDocument.of(fields);
     }
 
-    private static void redact(BsonDocument fields) {
-        for (String name : COMMAND_FIELDS) {
-            if (fields.get(name) instanceof BsonDocument command && !command.isEmpty()) {
-                fields.put(name, LogRedaction.command(command, false));
+    /** The fields can be at any depth, as in a plan. */
+    private static void redact(BsonValue part) {
+        if (part instanceof BsonArray elements) {
+            elements.forEach(CommandValues::redact);
+        } else if (part instanceof BsonDocument fields) {
+            for (Map.Entry<String, BsonValue> field : fields.entrySet()) {
+                if (COMMAND_FIELDS.contains(field.getKey()) && field.getValue() instanceof BsonDocument command) {
+                    field.setValue(LogRedaction.command(command, false));
+                } else if (VALUE_FIELDS.contains(field.getKey())) {
+                    field.setValue(LogRedaction.values(field.getValue()));
+                } else {
+                    redact(field.getValue());
+                }
             }
-        }
-        for (String name : VALUE_FIELDS) {
-            fields.computeIfPresent(name, (_, value) -> LogRedaction.values(value));
         }
     }
 }

@@ -130,7 +130,8 @@ record PipelineRules(Caller caller, String database, boolean bypassValidation) {
             throw ErrorCode.UNRECOGNIZED_STAGE.because("Unrecognized pipeline stage name: '%s'", stage);
         }
         caller.require(COLLECTION_SOURCES.containsKey(stage) ? source : Resource.CLUSTER, action);
-        if (Set.of("$currentOp", "$listSampledQueries", "$planCacheStats").contains(stage)) {
+        if (Set.of("$currentOp", "$listSampledQueries", "$planCacheStats", "$querySettings")
+                .contains(stage)) {
             CommandValues.hideFrom(caller, source);
         }
     }

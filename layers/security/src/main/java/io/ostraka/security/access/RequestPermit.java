@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.QuotedValues;
 import io.ostraka.core.operation.Permit;
 import io.ostraka.core.operation.VisibleFields;
 import io.ostraka.core.placement.Namespace;
@@ -198,13 +199,22 @@ public final class RequestPermit implements Permit {
         }
     }
 
-    /** Returns an error without its message if that could quote a document that a view hides. */
+    /** Returns an error without its message if that could quote a document that the user cannot read. */
     public CommandException visible(CommandException error) {
+        if (error.code() == ErrorCode.DUPLICATE_KEY && reachesUnreadableData()) {
+            // An index build or a sharding command quotes the key of a stored document.
+            return ErrorCode.DUPLICATE_KEY.because("%s", QuotedValues.remove(String.valueOf(error.getMessage())));
+        }
         return hidesErrors && error.code().kind() == ErrorCode.Kind.USER && !WITHOUT_VALUES.contains(error.code())
                 ? error.withMessage(
                         "The read of a view failed with " + error.codeName()
                                 + ". The details could quote a document that the view hides; to see them, repeat it as a user with find on the collections that the view reads.")
                 : error;
+    }
+
+    private synchronized boolean reachesUnreadableData() {
+        return reachable.stream()
+                .anyMatch(resource -> !resource.collection().isEmpty() && !held.allows("find", resource));
     }
 
     @Override

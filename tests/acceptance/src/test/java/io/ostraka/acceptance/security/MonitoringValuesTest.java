@@ -4,6 +4,7 @@ import static io.ostraka.acceptance.security.AccessCluster.code;
 import static io.ostraka.acceptance.security.AccessCluster.createUser;
 import static io.ostraka.acceptance.security.AccessCluster.run;
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -20,7 +21,8 @@ class MonitoringValuesTest {
     private static final String SECRET = "reset-token";
     private static final List<String> LISTINGS = List.of(
             "{currentOp: 1, ns: 'd.users', $db: 'admin'}",
-            "{aggregate: 1, pipeline: [{$currentOp: {allUsers: true}}, {$match: {ns: 'd.users'}}], cursor: {}, $db: 'admin'}");
+            "{aggregate: 1, pipeline: [{$currentOp: {allUsers: true}}, {$match: {ns: 'd.users'}}], cursor: {}, $db: 'admin'}",
+            "{clusterOperations: 1, $db: 'admin'}");
 
     @Test
     void onlyUsersWhoMayReadACollectionSeeItsValues(@TempDir Path directory) {
@@ -54,6 +56,8 @@ class MonitoringValuesTest {
             assertThat(run(cluster.client(cluster.member, "reader"), profile).toString())
                     .contains(SECRET);
 
+            checkStoredValues(cluster, root);
+
             String sessions = "{find: 'transactions', $db: 'config'}";
             assertThat(run(cluster.client(cluster.member, "manager"), sessions).toString())
                     .contains("txnNum")
@@ -74,14 +78,35 @@ class MonitoringValuesTest {
                             writer,
                             "{update: 'users', updates: [{q: {_id: 1}, u: {$set: {token: '" + SECRET + "'}}}]}"),
                     Thread::startVirtualThread);
-            for (String listing : LISTINGS) {
+            boolean router = "isdbgrid".equals(run(monitor, "{hello: 1}").get("msg"));
+            for (String listing : router ? LISTINGS : LISTINGS.subList(0, 2)) {
                 Awaiting.await(() -> run(reader, listing).toString().contains(SECRET));
                 assertThat(run(monitor, listing).toString())
-                        .contains("token=###")
+                        .contains("token", "###")
                         .doesNotContain(SECRET);
             }
             holder.abortTransaction();
         }
         assertThat(update.join()).isZero();
+    }
+
+    private static void checkStoredValues(AccessCluster cluster, MongoClient root) {
+        createUser(root, "indexer", "['clusterManager', {role: 'dbAdmin', db: 'd'}]");
+        MongoClient indexer = cluster.client(cluster.member, "indexer");
+        String document = "{a: 1, b: '" + SECRET + "'}";
+        run(root, "{insert: 'twins', documents: [" + document + ", " + document + "]}");
+        run(root, "{createIndexes: 'twins', indexes: [{key: {a: 1}, name: 'a'}, {key: {b: 1}, name: 'b'}]}");
+        run(root, "{find: 'twins', filter: " + document + "}");
+
+        for (String command : List.of(
+                "{aggregate: 'twins', pipeline: [{$planCacheStats: {}}], cursor: {}}",
+                "{analyzeShardKey: 'd.twins', key: {b: 1}, readWriteDistribution: false, $db: 'admin'}")) {
+            assertThat(run(root, command).toString()).contains(SECRET);
+            assertThat(run(indexer, command).toString()).contains("###").doesNotContain(SECRET);
+        }
+        assertThatThrownBy(() ->
+                        run(indexer, "{createIndexes: 'twins', indexes: [{key: {b: -1}, name: 'u', unique: true}]}"))
+                .hasMessageContaining("E11000")
+                .hasMessageNotContaining(SECRET);
     }
 }
