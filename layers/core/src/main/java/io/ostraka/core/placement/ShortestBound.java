@@ -27,7 +27,7 @@ public final class ShortestBound {
             BsonValue value = upper.get(field);
             bound.put(field, value);
             if (Arrays.compareUnsigned(key.bounds().encode(bound), low) > 0) {
-                bound.put(field, shorten(lower.get(field), value));
+                bound.put(field, shorten(lower.get(field, new BsonMinKey()), value));
                 byte[] encoded = key.bounds().encode(bound);
                 boolean fits = Arrays.compareUnsigned(encoded, low) > 0
                         && Arrays.compareUnsigned(encoded, key.bounds().encode(upper)) <= 0;

@@ -4,6 +4,7 @@ import static io.ostraka.core.error.ErrorCode.CANNOT_CREATE_CHUNK_DISTRIBUTION;
 
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.placement.ShardKey;
+import io.ostraka.core.placement.ShortestBound;
 import io.ostraka.sharding.catalog.ReshardPlan;
 import java.util.ArrayList;
 import java.util.Arrays;
@@ -80,7 +81,14 @@ public final class Distribution {
         if (key.isHashed(0)) {
             InitialChunks.bounds(key, chunks).forEach(distribution::add);
         } else {
-            quantiles(weigh(key, samples), chunks).forEach(quantile -> distribution.add(quantile.bound));
+            List<Weighed> sorted = weigh(key, samples);
+            TreeMap<byte[], BsonDocument> sampled = new TreeMap<>(Arrays::compareUnsigned);
+            sorted.forEach(each -> sampled.put(each.at, each.bound));
+            for (Weighed quantile : quantiles(sorted, chunks)) {
+                Map.Entry<byte[], BsonDocument> previous = sampled.lowerEntry(quantile.at);
+                distribution.add(ShortestBound.between(
+                        key, previous == null ? key.bounds().min() : previous.getValue(), quantile.bound));
+            }
         }
         for (Home home : homes) {
             distribution.add(home.min);
