@@ -66,10 +66,13 @@ final class HiddenIdEntries {
 
     private static boolean namesEntries(BsonDocument filter) {
         BsonValue id = filter.get("_id");
-        return filter.containsKey("uuid")
-                || (id != null
-                        && (id.isString()
-                                || new BsonDocument("_id", id).toJson().contains("system")));
+        BsonValue pattern = id instanceof BsonDocument operators ? operators.get("$regex") : id;
+        String expression = switch (pattern) {
+            case BsonRegularExpression regex -> regex.getPattern();
+            case BsonString text -> text.getValue();
+            case null, default -> "";
+        };
+        return filter.containsKey("uuid") || id instanceof BsonString || expression.contains("system");
     }
 
     private static BsonArray uuids(ClusterServices services, Operation operation) {

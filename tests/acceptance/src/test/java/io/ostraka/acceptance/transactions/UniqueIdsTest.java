@@ -341,6 +341,8 @@ class UniqueIdsTest {
 
         assertThat(entryCollections()).isOne();
         assertThat(collections.find(ofDatabase)).hasSize(1);
+        assertThat(collections.find(Filters.ne("_id", "config.system.sessions")))
+                .noneMatch(each -> each.getString("_id").contains("globalIndex.ids"));
         assertThat(collections.countDocuments(ofDatabase)).isOne();
         assertThat(collections.distinct("_id", ofDatabase, String.class)).hasSize(1);
         assertThat(admin.config("chunks").distinct("uuid", BsonValue.class))
