@@ -26,8 +26,8 @@ public final class SpareCarriers {
 
     private final VirtualThreadSchedulerMXBean scheduler =
             ManagementFactory.getPlatformMXBean(VirtualThreadSchedulerMXBean.class);
-    private final int normal = scheduler.getParallelism();
     private volatile boolean probeWaiting;
+    private int added;
 
     private SpareCarriers() {}
 
@@ -58,20 +58,22 @@ public final class SpareCarriers {
                 Clock.SYSTEM.pause(INTERVAL_NANOS);
             }
         } finally {
-            scheduler.setParallelism(normal);
+            scheduler.setParallelism(Math.max(1, scheduler.getParallelism() - added));
         }
     }
 
     /** Doubles the busy carriers if no probe has run since the previous check. */
     private void check() {
         int current = scheduler.getParallelism();
+        int normal = Math.max(1, current - added);
         int busy = scheduler.getMountedVirtualThreadCount();
         // An overloaded host also delays the probe. Idle carriers would slow it further, because each scans the queues
         // of all.
         int wanted = probeWaiting
                 ? Math.max(current, Math.min(2 * busy, MAX_CARRIERS))
-                : Math.clamp((long) normal + busy, Math.min(normal, current), current);
+                : Math.clamp((long) normal + busy, normal, current);
         scheduler.setParallelism(wanted);
+        added = wanted - normal;
         probeWaiting = true;
         // Each new task starts a carrier, if there is room for one.
         Thread.startVirtualThread(() -> {
