@@ -130,10 +130,10 @@ public final class AssemblyOptions {
         }
         try {
             var _ = Scram.SHA_256.prepare("root", password);
-        } catch (CommandException e) {
-            throw new OptionError("--rootPasswordFile " + file
-                    + " has a password with which drivers cannot log in, such as one with an emoji. " + e.getMessage()
-                    + ".");
+        } catch (CommandException prohibited) {
+            throw new OptionError(
+                    "--rootPasswordFile " + file
+                            + " has a password with which drivers cannot log in. Remove emoji and other characters that SASLprep prohibits.");
         }
         return password;
     }
