@@ -65,7 +65,8 @@ final class RunningDdlOperations {
         BsonDocument entry =
                 Coordinator.describe(id, stored.getString("state").getValue().toLowerCase(Locale.ROOT));
         driver.refusal(id)
-                .ifPresent(error -> entry.append("refused", new BsonString(QuotedValues.remove(error.getMessage()))));
+                .ifPresent(error -> entry.append(
+                        "refused", new BsonString(QuotedValues.remove(String.valueOf(error.getMessage())))));
         return entry;
     }
 

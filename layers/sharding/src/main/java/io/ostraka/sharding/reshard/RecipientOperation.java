@@ -103,7 +103,8 @@ final class RecipientOperation implements ReshardStream.Owner {
         boolean caughtUp = isRunning() && isCaughtUp();
         BsonDocument fields = progress.toBson(verified, caughtUp).append("caughtUp", BsonBoolean.valueOf(caughtUp));
         Optional.ofNullable(failure)
-                .ifPresent(error -> fields.append("errmsg", new BsonString(QuotedValues.remove(error.getMessage()))));
+                .ifPresent(error -> fields.append(
+                        "errmsg", new BsonString(QuotedValues.remove(String.valueOf(error.getMessage())))));
         return fields;
     }
 
