@@ -139,8 +139,7 @@ final class ForcedReconfiguration {
                                 host,
                                 operation,
                                 error -> failures.put(host, String.valueOf(error.getMessage())))
-                        // An outdated copy serves nothing, and its host sets it aside once the new group has a primary.
-                        .filter(found -> isWanted(found) || !found.isOutdated())
+                        .filter(found -> isWanted(found) || !isDispensable(found))
                         .ifPresent(found -> byHost.put(host, found)));
         if (byHost.values().stream().noneMatch(found -> isSelf(found) && isWanted(found))) {
             throw ErrorCode.NODE_NOT_FOUND.because(
@@ -157,6 +156,18 @@ final class ForcedReconfiguration {
                         found.host()));
             }
         }
+    }
+
+    /**
+     * An outdated copy serves nothing, and its host sets it aside once the new group has a primary. A member that only lags
+     * behind the lost ones counts as outdated too, but it may have acknowledged writes that this member lacks.
+     */
+    private boolean isDispensable(MemberProbe member) {
+        return member.isOutdated()
+                && (member.isDisputed()
+                        || !member.isInGroupOf(set)
+                        || raft.hasEnded()
+                        || !member.isAheadOf(raft.log().end()));
     }
 
     /** A running member can be unreachable too, for example if its certificate names its former host. */

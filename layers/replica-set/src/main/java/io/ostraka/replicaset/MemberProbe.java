@@ -33,6 +33,7 @@ record MemberProbe(String host, BsonDocument status) {
     private static final String REACHED = "reached";
     private static final String PREPARED = "prepared";
     private static final String OUTDATED = "outdated";
+    private static final String DISPUTED = "disputed";
     private static final String DAMAGED = "damaged";
     private static final String CHANGING_MEMBERS = "changingMembers";
 
@@ -96,7 +97,8 @@ record MemberProbe(String host, BsonDocument status) {
             about.append(PREPARED, BsonBoolean.TRUE);
         }
         if (set.history().isOutdated()) {
-            about.append(OUTDATED, BsonBoolean.TRUE);
+            about.append(OUTDATED, BsonBoolean.TRUE)
+                    .append(DISPUTED, BsonBoolean.valueOf(set.history().isDisputed()));
         }
         MemberDisks.describe(set, about);
         set.raft()
@@ -176,6 +178,11 @@ record MemberProbe(String host, BsonDocument status) {
     /** See {@link MemberHistory#isOutdated}. */
     boolean isOutdated() {
         return status.containsKey(OUTDATED);
+    }
+
+    /** See {@link MemberHistory#isDisputed}. */
+    boolean isDisputed() {
+        return BsonBoolean.TRUE.equals(status.get(DISPUTED));
     }
 
     boolean isFree() {
