@@ -14,6 +14,7 @@ import org.bson.BsonRegularExpression;
 import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Keeps the collections that hold the entries of ID indexes, and their chunks, out of every read of {@code config.collections} and
@@ -66,6 +67,10 @@ final class HiddenIdEntries {
 
     private static boolean namesEntries(BsonDocument filter) {
         BsonValue id = filter.get("_id");
+        if (id instanceof BsonDocument operators
+                && (operators.containsKey("$eq") || listsOnlyNames(operators.get("$in")))) {
+            return true;
+        }
         BsonValue pattern = id instanceof BsonDocument operators ? operators.get("$regex") : id;
         String expression = switch (pattern) {
             case BsonRegularExpression regex -> regex.getPattern();
@@ -73,6 +78,10 @@ final class HiddenIdEntries {
             case null, default -> "";
         };
         return filter.containsKey("uuid") || id instanceof BsonString || expression.contains("system");
+    }
+
+    private static boolean listsOnlyNames(@Nullable BsonValue list) {
+        return list instanceof BsonArray names && names.stream().allMatch(BsonValue::isString);
     }
 
     private static BsonArray uuids(ClusterServices services, Operation operation) {

@@ -362,7 +362,7 @@ public final class BatchWriter {
         try {
             if (kind() == TargetCounters.Kind.UPDATE) {
                 new CrossShardStatement(services, namespace).complete(reply, operation);
-                if (operation.isInTransaction() && reply.errors().isEmpty()) {
+                if (operation.isInTransaction() && reply.errors().isEmpty() && !hasAborted()) {
                     List<Integer> inserted = reply.upserts().stream()
                             .map(upsert -> indexes.get(upsert.position()))
                             .toList();

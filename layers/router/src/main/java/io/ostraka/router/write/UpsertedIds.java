@@ -125,7 +125,8 @@ final class UpsertedIds {
         });
         cleared.addAll(checked);
         wanted.forEach((statement, next) -> {
-            if (next.isFreeOf(holders)) {
+            // A statement in between can move a document with this _id off the shard of a later statement.
+            if (statement == index ? next.isFreeOf(holders) : !holders.containsKey(next.id())) {
                 next.addTo(holders);
                 claims.put(statement, next);
             } else {
@@ -134,6 +135,20 @@ final class UpsertedIds {
                 suspects.add(statement);
             }
         });
+        if (own != null) {
+            holdLaterClaims(index, own.id());
+        }
+    }
+
+    /** An earlier search can have cleared a later statement with the same {@code _id}, when no statement had claimed it. */
+    private void holdLaterClaims(int index, BsonValue id) {
+        for (Map.Entry<Integer, NewId> claim : List.copyOf(claims.entrySet())) {
+            int statement = claim.getKey();
+            if (statement > index && claim.getValue().id().equals(id)) {
+                cleared.remove(statement);
+                claims.remove(statement);
+            }
+        }
     }
 
     /** Returns the first statement of a client's transaction that has inserted an {@code _id} that another shard has. */
@@ -147,7 +162,8 @@ final class UpsertedIds {
         Map<BsonValue, Set<ShardId>> holders =
                 find(wanted.values().stream().map(NewId::id).toList(), routing);
         for (Map.Entry<Integer, NewId> each : wanted.entrySet()) {
-            if (!each.getValue().isFreeOf(holders)) {
+            // A later statement can have moved the new document to another shard.
+            if (holders.getOrDefault(each.getValue().id(), Set.of()).size() > 1) {
                 return Optional.of(new EntryWriter.Duplicate(each.getKey(), duplicate(each.getKey(), routing)));
             }
         }

@@ -142,6 +142,27 @@ class UpsertBatchTest {
     }
 
     @Test
+    void aTransactionInsertsADocumentAndMovesItInOneBatch() {
+        inTransaction(session -> things.bulkWrite(session, List.of(save(ID, 1), moveToOtherShard(ID))));
+
+        assertThat(things.distinct("k", Integer.class)).containsExactly(70);
+    }
+
+    @Test
+    void aBatchDoesNotInsertTheIdOfADocumentThatItHasMovedAway() {
+        things.insertOne(document(ID, 1));
+
+        assertThatThrownBy(() ->
+                        things.bulkWrite(List.of(save(new ObjectId(1, 1), 1), moveToOtherShard(ID), save(ID, 1))))
+                .hasMessageContaining("Another shard has this _id");
+        assertThat(things.countDocuments(new Document("_id", ID))).isOne();
+    }
+
+    private static WriteModel<Document> moveToOtherShard(ObjectId id) {
+        return new UpdateOneModel<>(document(id, 1), Document.parse("{$set: {k: 70}}"));
+    }
+
+    @Test
     void theStatementsOfAnUnorderedBatchKeepTheirOrderForOneDocument() {
         things.bulkWrite(
                 List.of(
