@@ -198,7 +198,7 @@ public final class RoleBasedAccess implements AccessControl {
             permit.noteHint(database.getValue(), body);
         }
         try {
-            if (name.equals("analyzeShardKey")) {
+            if (name.equals("analyzeShardKey") || name.equals("setQuerySettings")) {
                 return permit.visible(List.of(run.apply(body))).getFirst();
             }
             return name.equals("explain") ? ViewExplain.run(body, permit, run) : run.apply(body);

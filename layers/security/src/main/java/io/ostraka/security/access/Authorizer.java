@@ -121,7 +121,7 @@ public final class Authorizer {
         BiConsumer<Caller, Fields> rule = rules.get(command.name());
         if (rule == null) {
             checkDeclared(command.needs(), fields, caller);
-            if (command.name().equals("clusterOperations")) {
+            if (command.name().equals("clusterOperations") || command.name().equals("setQuerySettings")) {
                 CommandValues.hideFrom(caller, Resource.ofDatabase("admin"));
             } else if (command.name().equals("analyzeShardKey")) {
                 CommandValues.hideFrom(caller, Resource.ofNamespace(fields.ownString()));

@@ -201,9 +201,10 @@ public final class RequestPermit implements Permit {
 
     /** Returns an error without its message if that could quote a document that the user cannot read. */
     public CommandException visible(CommandException error) {
-        if (error.code() == ErrorCode.DUPLICATE_KEY && reachesUnreadableData()) {
-            // An index build or a sharding command quotes the key of a stored document.
-            return ErrorCode.DUPLICATE_KEY.because("%s", QuotedValues.remove(String.valueOf(error.getMessage())));
+        if ((error.code() == ErrorCode.DUPLICATE_KEY || error.code() == ErrorCode.CANNOT_CONVERT_INDEX_TO_UNIQUE)
+                && reachesUnreadableData()) {
+            // An index build, collMod or a sharding command quotes the keys of stored documents.
+            return error.code().because("%s", QuotedValues.remove(String.valueOf(error.getMessage())));
         }
         return hidesErrors && error.code().kind() == ErrorCode.Kind.USER && !WITHOUT_VALUES.contains(error.code())
                 ? error.withMessage(

@@ -108,5 +108,16 @@ class MonitoringValuesTest {
                         run(indexer, "{createIndexes: 'twins', indexes: [{key: {b: -1}, name: 'u', unique: true}]}"))
                 .hasMessageContaining("E11000")
                 .hasMessageNotContaining(SECRET);
+        run(indexer, "{collMod: 'twins', index: {name: 'b', prepareUnique: true}}");
+        assertThatThrownBy(() -> run(indexer, "{collMod: 'twins', index: {name: 'b', unique: true}}"))
+                .hasMessageContaining("CannotConvertIndexToUnique")
+                .hasMessageNotContaining("violations");
+
+        String settings = ", settings: {reject: true}, $db: 'admin'}";
+        String hash = run(root, "{setQuerySettings: {find: 'twins', filter: " + document + ", $db: 'd'}" + settings)
+                .getString("queryShapeHash");
+        assertThat(run(indexer, "{setQuerySettings: '" + hash + "'" + settings).toString())
+                .contains("###")
+                .doesNotContain(SECRET);
     }
 }
