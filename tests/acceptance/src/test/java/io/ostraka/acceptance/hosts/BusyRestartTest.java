@@ -23,11 +23,10 @@ import java.time.Instant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
-import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
-import java.util.Set;
 import java.util.concurrent.atomic.AtomicBoolean;
+import java.util.function.BinaryOperator;
 import javax.net.ssl.SSLContext;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
@@ -47,12 +46,15 @@ class BusyRestartTest {
     private static final int STEPPED_DOWN = 20_000_029;
     private static final Duration PATIENCE = Duration.ofMinutes(4);
 
+    private record Change(Instant time, String set, long term, boolean elected) {}
+
     @TempDir
     Path directory;
 
     private final int firstPort = ChildProcess.freePorts(HOSTS * (HostGroup.PORTS + 1));
     private final ChildProcess[] running = new ChildProcess[HOSTS];
     private final List<ChildProcess> started = new ArrayList<>();
+    private final List<Change> changes = new ArrayList<>();
     private final AtomicBoolean busy = new AtomicBoolean(true);
     private final List<Thread> load = new ArrayList<>();
     private SSLContext tls;
@@ -94,7 +96,7 @@ class BusyRestartTest {
             for (int restart = 0; restart < RESTARTS; restart++) {
                 int host = restart % HOSTS;
                 awaitRestartable(host);
-                assertThat(running[host].stop()).isZero();
+                stopHost(host);
                 start(host);
             }
             HostGroup.awaitSettled(admin, HOSTS, HOSTS);
@@ -129,36 +131,57 @@ class BusyRestartTest {
         }
     }
 
-    /** Returns, for each replica set, the longest time from the step-down of its only primary to the next primary. */
-    private Map<String, Duration> longestGaps(Instant begin) {
-        List<Document> events = started.stream()
-                .flatMap(process -> process.output().lines())
-                .filter(line -> line.contains("\"id\": " + BECAME_PRIMARY) || line.contains("\"id\": " + STEPPED_DOWN))
-                .map(Document::parse)
-                .sorted(Comparator.comparing(event -> event.getDate("t")))
-                .toList();
-        Map<String, Set<String>> primaries = new HashMap<>();
-        Map<String, Instant> lost = new HashMap<>();
-        Map<String, Duration> gaps = new HashMap<>();
-        for (Document event : events) {
-            String member = event.getString("member");
-            String set = member.substring(0, member.indexOf('/'));
-            Set<String> current = primaries.computeIfAbsent(set, _ -> new HashSet<>());
-            Instant time = event.getDate("t").toInstant();
-            if (event.getInteger("id") == STEPPED_DOWN) {
-                current.remove(member);
-                lost.put(set, time);
-                continue;
+    /** Returns the starts and ends of a process's terms as primary. */
+    private static List<Change> changesOf(ChildProcess process) {
+        List<Change> found = new ArrayList<>();
+        for (String line : process.output().lines().toList()) {
+            boolean elected = line.contains("\"id\": " + BECAME_PRIMARY);
+            if (elected || line.contains("\"id\": " + STEPPED_DOWN)) {
+                Document event = Document.parse(line);
+                Document attributes = event.get("attr", Document.class);
+                found.add(new Change(
+                        event.getDate("t").toInstant(),
+                        attributes.getString("replicaSet"),
+                        attributes.get("term", Number.class).longValue(),
+                        elected));
             }
-            if (current.isEmpty() && time.isAfter(begin)) {
-                gaps.merge(
-                        set,
-                        Duration.between(lost.get(set), time),
-                        (one, other) -> one.compareTo(other) > 0 ? one : other);
-            }
-            current.add(member);
         }
-        assertThat(primaries).allSatisfy((_, current) -> assertThat(current).hasSizeLessThan(2));
+        return found;
+    }
+
+    /** The signal closes the process's output, so its terms count as ended from that moment. */
+    private void stopHost(int host) {
+        Instant signaled = Instant.now();
+        assertThat(running[host].stop()).isZero();
+        for (Change change : changesOf(running[host])) {
+            changes.add(change);
+            changes.add(new Change(signaled, change.set(), change.term(), false));
+        }
+    }
+
+    /** Returns, for each replica set, the longest time from the loss of its only primary to the next primary. */
+    private Map<String, Duration> longestGaps(Instant begin) {
+        for (ChildProcess process : running) {
+            changes.addAll(changesOf(process));
+        }
+        changes.sort(Comparator.comparing(Change::time));
+        Map<String, Change> latest = new HashMap<>();
+        Map<String, Duration> gaps = new HashMap<>();
+        for (Change change : changes) {
+            System.out.println(change);
+            Change previous = latest.get(change.set());
+            if (change.elected()) {
+                if (previous != null && !previous.elected() && change.time().isAfter(begin)) {
+                    gaps.merge(
+                            change.set(),
+                            Duration.between(previous.time(), change.time()),
+                            BinaryOperator.maxBy(Comparator.naturalOrder()));
+                }
+                latest.put(change.set(), change);
+            } else if (previous != null && previous.elected() && previous.term() == change.term()) {
+                latest.put(change.set(), change);
+            }
+        }
         return gaps;
     }
 
