@@ -25,7 +25,7 @@ class ShardCountTest {
      * {@code 1} is constant and {@code n} is linear. {@code bytes} is linear only in the size of messages and log entries.
      * {@code log bytes} is linear only in the size of log entries, because a shard logs all its ranges when one of them changes.
      * One collection's balancer status needs the sizes of all collections, because a shard's load is their sum.
-     * After a shard's failover, its splitter reads the routing of each collection in the background.
+     * After a shard's failover, its splitter reads the routing of each collection in its next round. That is not counted.
      */
     private static final String TABLE = """
             operation                        | shards | chunks    | collections | zone ranges | sessions | streams | routers
@@ -47,7 +47,7 @@ class ShardCountTest {
             console, collection tabs         | n      | 1         | 1           | bytes       | 1        | 1       | 1
             console, other tabs              | n      | 1         | bytes       | 1           | 1        | bytes   | n
             router start                     | bytes  | bytes     | 1           | 1           | 1        | 1       | 1
-            shard failover                   | 1      | bytes     | n           | 1           | 1        | 1       | 1
+            shard failover                   | 1      | bytes     | bytes       | 1           | 1        | 1       | 1
             config failover                  | n      | 1         | bytes       | 1           | 1        | 1       | 1
             shardCollection                  | n      | 1         | 1           | 1           | 1        | 1       | 1
             resharding's switch              | n^2    | log bytes | 1           | log bytes   | 1        | n       | 1
