@@ -170,6 +170,8 @@
               <arg>-Xlint:all,-processing,-serial,-classfile,-requires-automatic,-this-escape</arg>
               <arg>-Werror</arg>
               <arg>-parameters</arg>
+              <!-- Concatenation through method handles is slow until the optimizing compiler has run. -->
+              <arg>-XDstringConcat=inline</arg>
             </compilerArgs>
           </configuration>
         </plugin>

@@ -198,8 +198,7 @@ class CommonCommandsTest {
                 MemoryAccount memory = new MemoryAccount(budget, Ceiling.CLIENT)) {
             full.hold(MemoryUse.PARSED, 3 << 20);
             String large = "{ping: 1, comment: [%s0], maxTimeMS: 5, $db: 'admin'}".formatted("0, ".repeat(3_000));
-            assertThat(memory.<Integer, RuntimeException>call(() -> code(large)))
-                    .isEqualTo(50);
+            assertThat(memory.<Integer>call(() -> code(large))).isEqualTo(50);
             assertThat(memory.admission().waitedNanos()).isPositive();
         }
     }

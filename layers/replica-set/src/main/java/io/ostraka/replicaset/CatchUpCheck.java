@@ -3,6 +3,7 @@ package io.ostraka.replicaset;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import java.util.Optional;
+import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -14,6 +15,9 @@ import org.jspecify.annotations.Nullable;
 public final class CatchUpCheck {
     /** A member that lags by ten seconds reaches each target up to twenty seconds after the previous one was set. */
     private static final long MAX_AGE_MILLIS = 20_000;
+
+    /** A member that has caught up asks the primary again after this time. */
+    private static final long RECHECK_MILLIS = 5_000;
 
     /** A time that the primary had applied, and until when reaching it counts as having caught up. */
     private record Target(long time, Deadline validUntil) {}
@@ -45,6 +49,10 @@ public final class CatchUpCheck {
             return;
         }
         checkTarget();
+        Deadline until = caughtUpUntil;
+        if (until != null && until.nanosLeft() > TimeUnit.MILLISECONDS.toNanos(MAX_AGE_MILLIS - RECHECK_MILLIS)) {
+            return;
+        }
         Optional<MemberProbe> primary = set.primary()
                 .flatMap(host -> set.config().flatMap(config -> config.member(host)))
                 .flatMap(member -> set.monitor().probe(member, operation))

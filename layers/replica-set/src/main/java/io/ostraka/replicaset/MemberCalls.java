@@ -9,12 +9,12 @@ import io.ostraka.replicaset.MemberRequests.JoinSetRequest;
 import io.ostraka.replicaset.MemberRequests.MemberStatusRequest;
 import io.ostraka.replicaset.MemberRequests.NoopRequest;
 import io.ostraka.replicaset.MemberRequests.PromiseRequest;
-import io.ostraka.replicaset.MemberRequests.RaftRequest;
 import io.ostraka.replication.LogPosition;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftTransport;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.client.OrderedConnection;
+import io.ostraka.wire.message.ClusterProtocol;
 import java.io.IOException;
 import java.util.Map;
 import java.util.Optional;
@@ -22,9 +22,9 @@ import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonDocument;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
@@ -74,13 +74,13 @@ final class MemberCalls implements RaftTransport {
 
     @Override
     public byte[] call(UUID member, String address, byte[] request, long timeoutMillis) throws IOException {
-        Operation operation = Operation.ofProcess(RaftRequest.NAME, "admin", Deadline.in(clock, timeoutMillis));
+        Operation operation = Operation.ofProcess(ClusterProtocol.RAFT, "admin", Deadline.in(clock, timeoutMillis));
         try {
             return body(client.get()
                     .run(
                             current(member, address),
                             "admin",
-                            RaftRequest.of(request, false).toRaw(),
+                            RaftEndpoint.request(request, false).buildShortLived(),
                             operation));
         } catch (CommandException failed) {
             throw unreachable(failed);
@@ -95,25 +95,38 @@ final class MemberCalls implements RaftTransport {
         } catch (CommandException failed) {
             throw unreachable(failed);
         }
-        return new Channel() {
-            private volatile boolean compress;
+        return new OrderedChannel(connection);
+    }
 
-            @Override
-            public CompletableFuture<byte[]> send(byte[] request) {
-                return connection
-                        .send(RaftRequest.of(request, compress && request.length >= MIN_COMPRESSED_BYTES)
-                                .toRaw())
-                        .thenApply(reply -> {
-                            compress = connection.isRemote() && reply.find(RaftRequest.SNAPPY) != null;
-                            return body(reply);
-                        });
-            }
+    private final class OrderedChannel implements Channel, Function<RawDocument, byte[]> {
+        private final OrderedConnection connection;
+        private final boolean remote;
+        private volatile boolean compress;
 
-            @Override
-            public void close() {
-                connection.close();
-            }
-        };
+        OrderedChannel(OrderedConnection connection) {
+            this.connection = connection;
+            remote = connection.isRemote();
+        }
+
+        @Override
+        public CompletableFuture<byte[]> send(byte[] message) {
+            RawDocument request = RaftEndpoint.request(message, compress && message.length >= MIN_COMPRESSED_BYTES)
+                    .put("$db", "admin")
+                    .buildShortLived();
+            return connection.send(request).thenApply(this);
+        }
+
+        /** Unwraps a reply. */
+        @Override
+        public byte[] apply(RawDocument reply) {
+            compress = remote && reply.find(RaftEndpoint.SNAPPY) != null;
+            return body(ClusterClient.checked(reply));
+        }
+
+        @Override
+        public void close() {
+            connection.close();
+        }
     }
 
     private String current(UUID member, String address) {
@@ -121,7 +134,7 @@ final class MemberCalls implements RaftTransport {
     }
 
     private byte[] body(RawDocument reply) {
-        byte[] answer = reply.get("body") instanceof BsonBinary body ? body.getData() : new byte[0];
+        byte[] answer = RaftEndpoint.messageOf(reply);
         if (reply.get(SupersededGroups.FIELD) instanceof BsonArray groups) {
             superseded.accept(groups);
         }

@@ -1,9 +1,11 @@
 package io.ostraka.replicaset;
 
 import io.ostraka.core.operation.Async;
+import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Clock;
 import io.ostraka.replication.FlowControl;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
@@ -112,7 +114,7 @@ public final class MemberDisks {
         MemberDisks disks = new MemberDisks(set, flow);
         task.start(Trigger.NOW, operation -> {
             if (set.group().isAlone()) {
-                return Trigger.after(POLL_INTERVAL);
+                return Trigger.poll(POLL_INTERVAL);
             }
             disks.runRound(operation);
             return Trigger.NOW;
@@ -126,30 +128,48 @@ public final class MemberDisks {
 
     /** Polls once, and passes on the replies as they arrive until the next poll is due. */
     private void runRound(Operation operation) {
+        Clock clock = set.parts().clock();
+        long started = clock.nanos();
+        Deadline next = new Deadline(clock, started + clock.untilNextRound(POLL_INTERVAL.toNanos()));
         List<String> others = otherVoterHosts();
         long admitted = admission.admittedBytes();
         poll(others, admitted, operation);
-        for (long i = 0; i < POLL_INTERVAL.dividedBy(FAST_POLL_INTERVAL); i++) {
-            // A member in initial sync is configured to vote, but is not part of the majority yet.
-            List<UUID> active = activeVoters().map(RaftMember::id).toList();
-            List<Reply> voters = others.stream()
-                    .flatMap(host -> Stream.ofNullable(replies.get(host)))
-                    .filter(reply -> active.contains(reply.probe().id())
-                            && !reply.probe().isLocked())
-                    .toList();
-            List<Report> reports = voters.stream().map(Reply::report).toList();
-            int needed = Math.min(others.size() + 1, active.size()) / 2;
-            admission.setReports(reports, needed);
-            flow.update(
-                    set.parts().data().time(),
-                    voters.stream().map(Reply::progress).toList(),
-                    needed);
-            operation.sleep(FAST_POLL_INTERVAL);
-            if (reports.stream().anyMatch(report -> report.state() != DiskState.NORMAL)
-                    || admission.admittedBytes() - admitted >= BULK_WRITE_BYTES) {
+        do {
+            boolean allReplied = requests.values().stream().allMatch(CompletableFuture::isDone);
+            boolean normal = passOnReplies(others);
+            CompletableFuture<Void> bulk = admission.afterAdmitting(admitted + BULK_WRITE_BYTES);
+            if (!normal || !allReplied || flow.isLagged()) {
+                operation.sleep(FAST_POLL_INTERVAL);
+            } else if (operation.waitFor(bulk, next.nanosLeft())) {
+                operation.sleep(Duration.ofNanos(Math.max(0, started + FAST_POLL_INTERVAL.toNanos() - clock.nanos())));
+            }
+            if (!normal || bulk.isDone()) {
                 return;
             }
+        } while (!next.hasPassed());
+    }
+
+    /** Returns whether all voters that have replied have disk space. */
+    private boolean passOnReplies(List<String> others) {
+        // A member in initial sync is configured to vote, but is not part of the majority yet.
+        List<UUID> active = activeVoters().map(RaftMember::id).toList();
+        List<Report> reports = new ArrayList<>();
+        List<FlowControl.Report> progress = new ArrayList<>();
+        boolean normal = true;
+        for (String host : others) {
+            Reply reply = replies.get(host);
+            if (reply != null
+                    && active.contains(reply.probe().id())
+                    && !reply.probe().isLocked()) {
+                reports.add(reply.report());
+                progress.add(reply.progress());
+                normal &= reports.getLast().state() == DiskState.NORMAL;
+            }
         }
+        int needed = Math.min(others.size() + 1, active.size()) / 2;
+        admission.setReports(reports, needed);
+        flow.update(set.parts().data().time(), progress, needed);
+        return normal;
     }
 
     /** Includes a removed member, which keeps its vote until the new voters have finished initial sync. */

@@ -9,16 +9,27 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /**
  * Requests the status of the other members. Every result is from a request that started after the call, so that safety
- * decisions can rely on it; only {@link #appliedTime} shares requests. Thread-safe.
+ * decisions can rely on it; only {@link #appliedTime} and {@link #keepsUp} use other requests. Thread-safe.
  */
 @NullMarked
 public final class MemberMonitor {
+    /** A primary requests each voter's status about once a second. */
+    private static final long RECENT_NANOS = 1_500_000_000;
+
+    /** When a member's status was requested, the time that this member had applied then, and what the reply showed. */
+    private record Progress(long nanos, long ownTime, boolean keepsUp) {}
+
     private final ReplicaSet set;
+
+    /** By the member's {@code _id}, of which a configuration has at most 256. */
+    private final Map<Integer, Progress> progress = new ConcurrentHashMap<>();
+
     private final MemberCalls calls;
     private final Map<ReplicaSetConfig.Member, CompletableFuture<Long>> timeRequests = new HashMap<>();
 
@@ -32,7 +43,28 @@ public final class MemberMonitor {
      * process there that this replica set counts on it.
      */
     public BsonDocument requestStatus(ReplicaSetConfig.Member member, Operation operation) {
-        return calls.status(set.addressOf(member), set.idOf(member), ReplicaSet.bounded(operation));
+        long nanos = set.parts().clock().nanos();
+        long ownTime = set.parts().data().time();
+        Progress earlier = progress.get(member.id());
+        BsonDocument status = calls.status(set.addressOf(member), set.idOf(member), ReplicaSet.bounded(operation));
+        MemberProbe found = new MemberProbe(member.host(), status);
+        if (mismatch(member, status).isEmpty() && found.isInGroupOf(set)) {
+            long due = earlier != null && nanos - earlier.nanos() < RECENT_NANOS ? earlier.ownTime() : ownTime;
+            progress.put(
+                    member.id(), new Progress(nanos, ownTime, Long.compareUnsigned(found.appliedTime(), due) >= 0));
+        }
+        return status;
+    }
+
+    /** Whether a recent status showed that a member had applied what this one had at the request before it. */
+    boolean keepsUp(ReplicaSetConfig.Member member) {
+        Progress last = progress.get(member.id());
+        return last != null && last.keepsUp() && set.parts().clock().nanos() - last.nanos() < RECENT_NANOS;
+    }
+
+    /** Makes a primary send its commit index at once, as it does for every status request. Concurrent callers share one request. */
+    void hurry(ReplicaSetConfig.Member primary) {
+        var _ = appliedTime(primary);
     }
 
     /** Returns the status at a member's address, or empty if it is unreachable. */

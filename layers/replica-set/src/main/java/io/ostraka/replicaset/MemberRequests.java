@@ -1,16 +1,11 @@
 package io.ostraka.replicaset;
 
 import io.ostraka.command.dispatch.Fields;
-import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.wire.message.ClusterProtocol;
-import io.ostraka.wire.message.Compressor;
-import io.ostraka.wire.transport.FrameBounds;
 import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.UUID;
-import org.bson.BsonBinary;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
@@ -21,42 +16,6 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public final class MemberRequests {
     private MemberRequests() {}
-
-    /** Carries one Raft message. If {@code size} is not 0, Snappy has compressed it from that size. */
-    public record RaftRequest(BsonBinary body, int size) {
-        public static final String NAME = ClusterProtocol.RAFT;
-
-        /** The reply field by which a member accepts compressed messages. */
-        public static final String SNAPPY = "snappy";
-
-        public static RaftRequest parse(Fields fields) {
-            return new RaftRequest(
-                    fields.requiredValue("body") instanceof BsonBinary body ? body : new BsonBinary(new byte[0]),
-                    Math.clamp(fields.wholeNumber("size", 0), 0, FrameBounds.DEFAULT.maxBytes()));
-        }
-
-        static RaftRequest of(byte[] message, boolean compress) {
-            return compress
-                    ? new RaftRequest(
-                            new BsonBinary(Compressor.SNAPPY.compress(message, 0, message.length)), message.length)
-                    : new RaftRequest(new BsonBinary(message), 0);
-        }
-
-        public byte[] message() {
-            if (size == 0) {
-                return body.getData();
-            }
-            byte[] message = new byte[size];
-            Compressor.SNAPPY.decompress(body.getData(), 0, body.getData().length, message, 0);
-            return message;
-        }
-
-        public RawDocument toRaw() {
-            RawBuilder command =
-                    new RawBuilder(body.getData().length + 64).put(NAME, 1).put("body", body);
-            return (size == 0 ? command : command.put("size", size)).build();
-        }
-    }
 
     /** Makes a member wait until the primary adds it to the Raft group. */
     public record JoinSetRequest(

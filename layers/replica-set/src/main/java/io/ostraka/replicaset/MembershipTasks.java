@@ -41,7 +41,7 @@ public final class MembershipTasks {
         nomination.start(
                 Trigger.NOW,
                 operation ->
-                        set.leadershipPolicy().nominateIfInterim(operation) ? Trigger.NOW : Trigger.after(INTERVAL));
+                        set.leadershipPolicy().nominateIfInterim(operation) ? Trigger.NOW : Trigger.poll(INTERVAL));
     }
 
     private void check(TaskScope process, String name, BiConsumer<RaftGroup, Operation> check) {
@@ -63,7 +63,7 @@ public final class MembershipTasks {
         term.task("reconfiguration").start(Trigger.NOW, operation -> {
             try {
                 followConfig(operation);
-                operation.sleep(INTERVAL);
+                operation.sleep(Duration.ofNanos(set.parts().clock().untilNextRound(INTERVAL.toNanos())));
                 set.leadershipPolicy().pollAsPrimary(operation);
                 return Trigger.NOW;
             } catch (StorageFailure e) {

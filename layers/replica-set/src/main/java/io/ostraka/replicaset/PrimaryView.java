@@ -65,6 +65,15 @@ public record PrimaryView(String primary, String group, long term, int version, 
 
     /** Asks the other members how far they are. Throws NotWritablePrimary unless this member is the primary throughout. */
     public static PrimaryView read(ReplicaSet set, Operation operation) {
+        return read(set, /* reuse= */ false, operation);
+    }
+
+    /** Like {@link #read}, for a periodic report. It does not ask a member again that has just been found to keep up. */
+    public static PrimaryView recent(ReplicaSet set, Operation operation) {
+        return read(set, /* reuse= */ true, operation);
+    }
+
+    private static PrimaryView read(ReplicaSet set, boolean reuse, Operation operation) {
         long term = set.term();
         checkPrimary(set, term);
         ReplicaSetConfig config = set.config().orElseThrow(ReplicaSet::notInitialized);
@@ -79,14 +88,15 @@ public record PrimaryView(String primary, String group, long term, int version, 
                         set.parts().self(), config.members().getFirst())));
         Set<UUID> voters =
                 group.stream().filter(RaftMember::votes).map(RaftMember::id).collect(Collectors.toSet());
-        List<ReplicaSetConfig.Member> applied = applied(
-                set,
-                voters.stream()
-                        .filter(id -> silence.getOrDefault(id, Long.MAX_VALUE) < CATCH_UP_MILLIS)
-                        .flatMap(id -> known.member(id).stream())
-                        .toList(),
-                operation);
-
+        List<ReplicaSetConfig.Member> expected = voters.stream()
+                .filter(id -> silence.getOrDefault(id, Long.MAX_VALUE) < CATCH_UP_MILLIS)
+                .flatMap(id -> known.member(id).stream())
+                .toList();
+        boolean allKeepUp = reuse;
+        for (ReplicaSetConfig.Member member : expected) {
+            allKeepUp &= set.self().equals(Optional.of(member)) || set.monitor().keepsUp(member);
+        }
+        List<ReplicaSetConfig.Member> applied = allKeepUp ? expected : applied(set, expected, operation);
         Map<String, Entry> members = new TreeMap<>();
         group.stream()
                 .filter(member -> known.member(member.id()).isEmpty())

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.NOT_WRITABLE_PRIMARY;
 import static io.ostraka.core.error.ErrorCode.NOT_YET_INITIALIZED;
 import static io.ostraka.core.error.ErrorCode.OPERATION_FAILED;
 
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.BackgroundScheduler;
@@ -32,8 +31,6 @@ import java.util.UUID;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
-import org.bson.BsonBinary;
-import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
@@ -64,8 +61,6 @@ public final class ReplicaSet {
             ReplicationLimits limits,
             SetOpening opening) {}
 
-    private record ParsedConfig(RawDocument stored, StoredConfig config) {}
-
     private final Parts parts;
     private final MemberCalls calls;
     private final SwitchingGroup group;
@@ -91,9 +86,10 @@ public final class ReplicaSet {
     private final long openedNanos;
     private volatile Optional<String> initiatedHost = Optional.empty();
     private volatile long electedAt;
-    private volatile ParsedConfig parsed;
+    private final ConfigReader configReader;
 
     private ReplicaSet(Parts parts, MemberCalls calls, ReplicaGroup first, boolean maintenance) {
+        configReader = new ConfigReader(parts.data());
         standalone = new StandaloneMode(this, maintenance);
         this.parts = parts;
         this.calls = calls;
@@ -188,6 +184,7 @@ public final class ReplicaSet {
     }
 
     static RaftGroup.Settings settings(Parts parts, MemberCalls calls) {
+        ConfigReader config = new ConfigReader(parts.data());
         return new RaftGroup.Settings(
                 parts.name(),
                 parts.self(),
@@ -197,11 +194,10 @@ public final class ReplicaSet {
                 calls,
                 parts.limits(),
                 parts.opening().times(),
-                () -> known(parts.data())
+                () -> config.read()
                         .map(known -> known.config().electionTimeoutMillis())
                         .orElse(0L),
-                member ->
-                        known(parts.data()).map(known -> known.priority(member)).orElse(1.0),
+                member -> config.read().map(known -> known.priority(member)).orElse(1.0),
                 parts.opening().limits(),
                 parts.background(),
                 parts.clock(),
@@ -288,7 +284,7 @@ public final class ReplicaSet {
 
     Optional<StoredConfig> known() {
         try {
-            return parts.data().findRaw(StoredConfig.ID).map(this::parse);
+            return configReader.read();
         } catch (StorageFailure e) {
             // The member must stop: it could neither answer hello nor hand over, and its heartbeats prevent an
             // election.
@@ -296,18 +292,8 @@ public final class ReplicaSet {
         }
     }
 
-    /** Every poll between members reads the configuration several times, so it is parsed only when it has changed. */
-    private StoredConfig parse(RawDocument stored) {
-        ParsedConfig last = parsed;
-        if (last == null || !last.stored().equals(stored)) {
-            last = new ParsedConfig(stored, StoredConfig.of(stored.toBson()));
-            parsed = last;
-        }
-        return last.config();
-    }
-
     private static Optional<StoredConfig> known(MemberData data) {
-        return data.find(StoredConfig.ID).map(StoredConfig::of);
+        return new ConfigReader(data).read();
     }
 
     /** The configuration, as this member knows it; empty before it is in a set. */
@@ -453,17 +439,14 @@ public final class ReplicaSet {
     }
 
     /** Answers a call of another member of the same group. */
-    public BsonDocument answer(byte[] request) {
+    byte[] answer(byte[] request) {
         standalone.checkReplicated();
         RaftGroup raft = raft().orElse(null);
         if (raft == null) {
             changes.countedByASet();
             throw NOT_YET_INITIALIZED.because("This member is not part of a multi-member replica set");
         }
-        byte[] body = raft.answer(request);
-        BsonDocument reply = new BsonDocument("body", new BsonBinary(body))
-                .append(MemberRequests.RaftRequest.SNAPPY, BsonBoolean.TRUE);
-        return RaftGroup.isAnswer(body) ? reply : reply.append(SupersededGroups.FIELD, superseded.all());
+        return raft.answer(request);
     }
 
     /** Takes part in another member's forced reconfiguration. */
@@ -546,6 +529,7 @@ public final class ReplicaSet {
         if (expected.isPresent() && !expected.get().equals(parts.self())) {
             changes.countedByASet();
         }
+        raft().ifPresent(RaftGroup::announceCommit); // The sender may be waiting for a commit.
         return MemberProbe.describe(this);
     }
 
@@ -566,6 +550,13 @@ public final class ReplicaSet {
                 ? operation.task(operation.command(), operation.deadline().atMost(millis))
                 : Operation.ofProcess(
                         operation.command(), "admin", operation.deadline().atMost(millis));
+    }
+
+    /** Asks the primary to send its commit index at once, and does not wait for the reply. */
+    public void requestCommitNotice() {
+        primary()
+                .flatMap(host -> config().flatMap(config -> config.member(host)))
+                .ifPresent(monitor::hurry);
     }
 
     /** Has the primary write something that changes nothing, so that this member comes to its present time. */

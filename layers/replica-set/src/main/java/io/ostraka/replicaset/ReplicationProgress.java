@@ -3,6 +3,7 @@ package io.ostraka.replicaset;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.replication.raft.RaftGroup;
 import java.time.Duration;
 import java.util.HashMap;
 import java.util.HashSet;
@@ -37,6 +38,7 @@ public final class ReplicationProgress {
         Set<ReplicaSetConfig.Member> applied = new HashSet<>();
         Map<ReplicaSetConfig.Member, CompletableFuture<Long>> pending = new HashMap<>();
         long pause = FIRST_PAUSE_NANOS;
+        set.raft().ifPresent(RaftGroup::announceCommit);
         while (true) {
             List<ReplicaSetConfig.Member> members =
                     set.config().map(ReplicaSetConfig::members).orElse(List.of());

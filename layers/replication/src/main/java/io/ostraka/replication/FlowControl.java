@@ -105,6 +105,11 @@ public final class FlowControl {
         grantedNanos = now;
     }
 
+    /** Whether writes are being slowed. */
+    public boolean isLagged() {
+        return lagged;
+    }
+
     public void applied(long tickets) {
         appliedTickets.add(tickets);
     }

@@ -38,7 +38,11 @@ public final class ProposalQueue {
         }
 
         private int loggedBytes() {
-            return proposals.stream().mapToInt(proposal -> proposal.length).sum();
+            int bytes = 0;
+            for (byte[] proposal : proposals) {
+                bytes += proposal.length;
+            }
+            return bytes;
         }
     }
 

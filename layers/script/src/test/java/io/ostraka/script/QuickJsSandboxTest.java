@@ -304,13 +304,14 @@ class QuickJsSandboxTest {
         ReduceAccumulator accumulator = new ReduceAccumulator(reduce);
         Operation roomy = Operation.ofProcess("mapReduce", "test", Deadline.never(Clock.SYSTEM));
 
-        BsonValue result = Scripts.enabled((owner, _) -> sandbox(owner)).run(roomy, () -> {}, () -> {
+        BsonValue result;
+        try (var _ = Scripts.enabled((owner, _) -> sandbox(owner)).open(roomy, () -> {})) {
             for (int length : List.of(5 << 20, 1, 1, 1)) {
                 accumulator.add(
                         new BsonDocument("k", new BsonDouble(1)).append("v", new BsonString("x".repeat(length))));
             }
-            return accumulator.result();
-        });
+            result = accumulator.result();
+        }
 
         assertThat(result.asDocument().get("calls")).isEqualTo(new BsonDouble(2));
     }

@@ -37,12 +37,10 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BiFunction;
-import java.util.function.UnaryOperator;
 import java.util.stream.Collectors;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
 /** Authenticates, authorizes and audits the commands of a process's clients. Thread-safe. */
@@ -102,7 +100,7 @@ public final class RoleBasedAccess implements AccessControl {
             Command<?> command, Fields fields, Client sender, BiFunction<RawDocument, Client, RawDocument> next) {
         String name = command.name();
         if (sender.ofCluster()) {
-            return execute(name, fields.body(), forUser(fields, sender), next);
+            return execute(name, fields.body(), sender, next);
         }
         if (command.needs().scope() == CommandRequirements.Scope.NONE) {
             RawDocument reply = next.apply(fields.body(), sender);
@@ -135,6 +133,11 @@ public final class RoleBasedAccess implements AccessControl {
     }
 
     @Override
+    public boolean watches(Command<?> command) {
+        return USER_CHANGES.contains(command.name());
+    }
+
+    @Override
     public boolean requiresLogin() {
         return enforced;
     }
@@ -155,27 +158,11 @@ public final class RoleBasedAccess implements AccessControl {
         }
     }
 
-    /** Returns a cluster member with the user that its request names, if any. */
-    private static Client forUser(Fields fields, Client member) {
-        return fields.rawArray(User.ROLES_FIELD)
-                .map(roles -> {
-                    RawDocument protocol = fields.document("$ostraka").orElse(RawDocument.EMPTY);
-                    User user = protocol.get("user") instanceof BsonString name
-                                    && protocol.get("db") instanceof BsonString database
-                            ? User.CLUSTER.actingFor(name.getValue(), database.getValue())
-                            : User.CLUSTER;
-                    long createdAt =
-                            protocol.get(User.CREATED_FIELD) instanceof BsonTimestamp time ? time.getValue() : 0;
-                    return member.as(user.withAccount(roles.compact(), createdAt));
-                })
-                .orElse(member);
-    }
-
     private RawDocument execute(
             String name, RawDocument body, Client client, BiFunction<RawDocument, Client, RawDocument> next) {
         if (!USER_CHANGES.contains(name)) {
             return client.permit() instanceof RequestPermit permit
-                    ? executeWithin(permit, name, body, request -> next.apply(request, client))
+                    ? executeWithin(permit, name, body, client, next)
                     : next.apply(body, client);
         }
         try {
@@ -193,15 +180,21 @@ public final class RoleBasedAccess implements AccessControl {
 
     /** Only execution finds out whether a request reads a view, and so what its reply may reveal. */
     private static RawDocument executeWithin(
-            RequestPermit permit, String name, RawDocument body, UnaryOperator<RawDocument> run) {
+            RequestPermit permit,
+            String name,
+            RawDocument body,
+            Client client,
+            BiFunction<RawDocument, Client, RawDocument> next) {
         if (CrudSpecs.isQuery(name) && body.get("$db") instanceof BsonString database) {
             permit.noteHint(database.getValue(), body);
         }
         try {
             if (name.equals("analyzeShardKey") || name.equals("setQuerySettings")) {
-                return permit.visible(List.of(run.apply(body))).getFirst();
+                return permit.visible(List.of(next.apply(body, client))).getFirst();
             }
-            return name.equals("explain") ? ViewExplain.run(body, permit, run) : run.apply(body);
+            return name.equals("explain")
+                    ? ViewExplain.run(body, permit, request -> next.apply(request, client))
+                    : next.apply(body, client);
         } catch (CommandException error) {
             throw permit.visible(error);
         }

@@ -23,6 +23,7 @@ final class CompactionGuard {
     private volatile long excessBytes;
     private volatile boolean active;
     private boolean paused;
+    private long measuredVersion = -1;
 
     /** Assumes that any file may be in level 0 until the first {@link #check}, because RocksDB compacts as it opens. */
     CompactionGuard(Path directory, StorageLimits limits) throws IOException {
@@ -47,15 +48,12 @@ final class CompactionGuard {
 
     /** Pauses or resumes compaction, given the free space that flushes and manual compactions do not need. */
     synchronized void check(StoreHandles store, LongSupplier spareBytes) throws RocksDBException {
-        // RocksDB's limit for one compaction does not apply to level 0, whose files overlap.
-        long excess = 0;
-        for (Family family : Family.values()) {
-            excess += Math.max(0, LevelSize.level0CompactionBytes(store, family) - StoreHandles.MAX_COMPACTION_BYTES);
+        // Only a flush or a compaction changes the levels, and each of them installs a new version.
+        long version = store.database().getAggregatedLongProperty("rocksdb.current-super-version-number");
+        if (version != measuredVersion) {
+            measure(store);
+            measuredVersion = version;
         }
-        excessBytes = excess;
-        // The families are flushed together, so they become due together, and a checkpoint can keep all their inputs.
-        outputBytes = Math.min(
-                maxOutputBytes + excess, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
         boolean pause = spareBytes.getAsLong() - incomingBytes.getAndSet(0) < outputBytes + MARGIN_BYTES;
         if (pause != paused) {
             for (ColumnFamilyHandle family : store.handles().values()) {
@@ -69,6 +67,18 @@ final class CompactionGuard {
             paused = pause;
         }
         active = !pause || (active && store.database().getLongProperty("rocksdb.num-running-compactions") > 0);
+    }
+
+    private void measure(StoreHandles store) throws RocksDBException {
+        // RocksDB's limit for one compaction does not apply to level 0, whose files overlap.
+        long excess = 0;
+        for (Family family : Family.values()) {
+            excess += Math.max(0, LevelSize.level0CompactionBytes(store, family) - StoreHandles.MAX_COMPACTION_BYTES);
+        }
+        excessBytes = excess;
+        // The families are flushed together, so they become due together, and a checkpoint can keep all their inputs.
+        outputBytes = Math.min(
+                maxOutputBytes + excess, store.database().getAggregatedLongProperty("rocksdb.live-sst-files-size"));
     }
 
     /** Returns by how much the compactions from level 0 can exceed the usual limit. */

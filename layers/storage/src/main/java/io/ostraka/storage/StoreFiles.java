@@ -7,6 +7,7 @@ import io.ostraka.core.file.Volume;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.SharedJvm;
+import io.ostraka.core.time.Clock;
 import io.ostraka.storage.directory.DiskMonitor;
 import io.ostraka.storage.files.StoreIntegrity;
 import io.ostraka.storage.files.TableFiles;
@@ -34,7 +35,14 @@ public final class StoreFiles {
     /** Left free for the journal and the manifest while a range is compacted. */
     private static final long MARGIN_BYTES = 4 << 20;
 
+    // With this much free space, a measurement counts for this long.
+    private static final long AMPLE_FREE_BYTES = 4L << 30;
+    private static final long MEASUREMENT_NANOS = 100_000_000;
+
+    private record Measured(long freeBytes, long nanos) {}
+
     private final Engine engine;
+    private volatile Measured measured = new Measured(0, 0);
 
     /** The open stores of this process. The members of an embedded cluster share one disk. */
     private final Set<StoreFiles> stores;
@@ -338,7 +346,18 @@ public final class StoreFiles {
 
     /** Whether the disk can take another batch, {@code extraBytes} and a flush, besides the output of compactions. Takes no lock. */
     public boolean hasRoom(long extraBytes) {
-        return hasRoom(extraBytes, freeAfterFlush() - MIN_FREE_BYTES);
+        return hasRoom(extraBytes, recentFreeBytes(extraBytes) - unflushedBytes() - MIN_FREE_BYTES);
+    }
+
+    /** A secondary asks for each append. The disk is measured for each only if it is nearly full. */
+    private long recentFreeBytes(long extraBytes) {
+        Measured last = measured;
+        long now = Clock.SYSTEM.nanos();
+        if (last.freeBytes() - extraBytes < AMPLE_FREE_BYTES || now - last.nanos() > MEASUREMENT_NANOS) {
+            last = new Measured(freeBytes(), now);
+            measured = last;
+        }
+        return last.freeBytes();
     }
 
     boolean hasRoom(long extraBytes, long headroomBytes) {
@@ -371,6 +390,11 @@ public final class StoreFiles {
 
     void measureTables(StoreHandles store) throws RocksDBException {
         largestFamilyBytes = store.largestFamilyBytes();
+    }
+
+    /** Returns an upper bound on the size of the store, as of the last second. */
+    public long maxStoredBytes() {
+        return Family.values().length * largestFamilyBytes + writtenSinceFlush.get();
     }
 
     /** Returns the size of a range from its first live key on, which is 0 only if all of it is deleted. */

@@ -165,7 +165,7 @@ final class HistoryExchange implements Task.Step {
         HostFile file = host.directory().file();
         if (file.cluster() == null || host.init().isUnfinished()) {
             allowMembers();
-            return Trigger.after(INTERVAL);
+            return Trigger.poll(INTERVAL);
         }
         Message own = message(List.of());
         List<SeenHistories> doubted =
@@ -186,7 +186,7 @@ final class HistoryExchange implements Task.Step {
         }
         host.problems().refresh();
         witness.save();
-        return Trigger.after(doubted.isEmpty() ? INTERVAL : DISPUTE_INTERVAL);
+        return Trigger.poll(doubted.isEmpty() ? INTERVAL : DISPUTE_INTERVAL);
     }
 
     private void allowMembers() {

@@ -28,6 +28,7 @@ import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.transport.LocalServers;
 import java.io.IOException;
 import java.io.UncheckedIOException;
 import java.nio.file.Path;
@@ -77,6 +78,7 @@ public final class Host implements AutoCloseable {
             "shutdown");
 
     private final HostSettings settings;
+    private final LocalServers local = new LocalServers();
     private final HostDirectory directory;
     private final ServerGroup servers;
     private final Peers peers;
@@ -204,6 +206,7 @@ public final class Host implements AutoCloseable {
                         settings.address(),
                         "",
                         new HostIntroduction(this, ""),
+                        local,
                         new BsonDocument(),
                         parameters,
                         settings.process().hooks()),
@@ -229,6 +232,7 @@ public final class Host implements AutoCloseable {
                         member.address(),
                         Objects.requireNonNull(directory.file().cluster()),
                         new HostIntroduction(this, member.set()),
+                        local,
                         RoleOptions.member(own)
                                 .with(HostRow.port(member.address()))
                                 .parsed(),

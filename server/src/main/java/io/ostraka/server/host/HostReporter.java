@@ -85,7 +85,7 @@ final class HostReporter implements Task.Step {
             return Trigger.after(BUSY_INTERVAL);
         }
         if (host.init().isUnfinished() && !host.init().abandonForOtherCluster(operation)) {
-            return Trigger.after(INTERVAL);
+            return Trigger.poll(INTERVAL);
         }
         try {
             String servers = Optional.ofNullable(configServers)
@@ -100,7 +100,7 @@ final class HostReporter implements Task.Step {
             otherCluster = false;
             configServers = null;
             obstacle = "";
-            return Trigger.after(orders.changing() ? BUSY_INTERVAL : INTERVAL);
+            return Trigger.poll(orders.changing() ? BUSY_INTERVAL : INTERVAL);
         } catch (CommandException e) {
             operation.checkAlive();
             String reason = String.valueOf(e.getMessage());

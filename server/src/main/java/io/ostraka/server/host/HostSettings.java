@@ -12,6 +12,7 @@ import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.wire.auth.Introduction;
 import io.ostraka.wire.common.ProcessHooks;
+import io.ostraka.wire.transport.LocalServers;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
@@ -46,6 +47,7 @@ public record HostSettings(
             String at,
             String cluster,
             Introduction introduction,
+            LocalServers local,
             BsonDocument role,
             StartParameters parameters,
             ProcessHooks hooks) {
@@ -67,7 +69,7 @@ public record HostSettings(
                 process.clock(),
                 process.ids(),
                 process.security(),
-                Optional.of(new ProcessSettings.OnHost(at, cluster, introduction)));
+                Optional.of(new ProcessSettings.OnHost(at, cluster, introduction, local)));
     }
 
     private static BsonDocument merge(BsonDocument section, BsonDocument more) {

@@ -139,7 +139,7 @@ final class HostedMember {
     }
 
     private Trigger pause() {
-        return Trigger.after(order().map(HostOrders.Order::change).isPresent() ? BUSY_INTERVAL : INTERVAL);
+        return Trigger.poll(order().map(HostOrders.Order::change).isPresent() ? BUSY_INTERVAL : INTERVAL);
     }
 
     private Optional<HostOrders.Order> order() {
@@ -168,7 +168,7 @@ final class HostedMember {
         }
         if (!host.allowsMembers()) {
             close();
-            return Trigger.after(INTERVAL);
+            return Trigger.poll(INTERVAL);
         }
         running().ifPresent(found -> unsynced = found.member().set().hasNoData());
         if (retireIfReplaced(operation)) {
@@ -183,12 +183,13 @@ final class HostedMember {
         }
         failedEntry = backoffMillis > 0 && MemberProcess.hasFailedEntry(folder);
         initiateIfOrdered(operation);
-        if (process != null) {
+        // Only a primary reports its size.
+        if (process != null && (view != null || bytes == 0)) {
             bytes = Directories.list(folder.resolve("db"), ".*").stream()
                     .mapToLong(file -> file.toFile().length())
                     .sum();
         }
-        return Trigger.after(INTERVAL);
+        return Trigger.poll(INTERVAL);
     }
 
     private void open() {
@@ -282,7 +283,8 @@ final class HostedMember {
         // A report must not pair a finished step with a view from before it.
         int finished = finishedStep;
         try {
-            Since<PrimaryView> now = led().map(found -> new Since<>(PrimaryView.read(found, operation), clock.nanos()))
+            Since<PrimaryView> now = led().map(
+                            found -> new Since<>(PrimaryView.recent(found, operation), clock.nanos()))
                     .orElse(null);
             synchronized (this) {
                 view = finished == finishedStep ? now : view;

@@ -10,7 +10,6 @@ import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.storage.StorageFailure;
 import io.ostraka.storage.directory.FolderRefused;
-import io.ostraka.wire.transport.HostAddresses;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
@@ -125,8 +124,7 @@ final class Witness {
     }
 
     private static boolean holds(String host, String member) {
-        return HostAddresses.host(host).equals(HostAddresses.host(member))
-                && HostRow.memberAddresses(host).contains(member);
+        return HostRow.holds(host, member);
     }
 
     SeenHistories of(String set) {

@@ -1,12 +1,11 @@
 package io.ostraka.server.process;
 
 import io.ostraka.command.request.cluster.RoutingRequests.GetShardsRequest;
-import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.RequestHeader;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
@@ -17,7 +16,6 @@ import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.shard.ConfigLink;
 import io.ostraka.sharding.shard.ShardIdentity;
-import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.time.Duration;
 import java.util.Objects;
@@ -91,17 +89,15 @@ final class BindingCheck {
     }
 
     /** Checks a request of the cluster. Until the config servers reply, a router's copy of the binding decides. */
-    void enforce(RawDocument request) {
+    void enforce(RequestHeader request) {
         State current = checkedState();
         if (current == State.REPLACED || (current == State.UNCONFIRMED && namesAnotherId(request))) {
             throw replacedError();
         }
     }
 
-    private boolean namesAnotherId(RawDocument request) {
-        RawCursor protocol = request.find("$ostraka");
-        return protocol != null
-                && protocol.document().get(ClusterProtocol.REPLICA_SET_ID) instanceof BsonObjectId bound
+    private boolean namesAnotherId(RequestHeader request) {
+        return request.replicaSetId() instanceof BsonObjectId bound
                 && set.config()
                         .flatMap(ReplicaSetConfig::setId)
                         .filter(mine -> !mine.equals(bound.getValue()))

@@ -3,7 +3,6 @@ package io.ostraka.server.process;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandDecorator;
 import io.ostraka.command.spec.ShardingSpecs;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
@@ -18,7 +17,6 @@ import java.util.function.BooleanSupplier;
 import java.util.function.Consumer;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Rejects the requests of other cluster processes that this member must not serve; see decision 45. */
@@ -36,7 +34,6 @@ final class ClusterFence {
             Set.of("fsync", "killAllSessions", "killAllSessionsByPattern", "killOp", "killSessions");
 
     private static final Set<String> BETWEEN_MEMBERS = Set.of(
-            MemberRequests.RaftRequest.NAME,
             MemberRequests.JoinSetRequest.NAME,
             MemberRequests.PromiseRequest.NAME,
             MemberRequests.NoopRequest.NAME,
@@ -92,7 +89,9 @@ final class ClusterFence {
         if (kind != MemberProcess.Kind.ALONE) {
             set.identity().checkAttached(operation);
             set.history().checkUndisputed();
-            binding.ifPresent(check -> check.enforce(operation.request()));
+            if (binding.isPresent()) {
+                binding.get().enforce(operation.client().header());
+            }
         }
         boolean routed = operation.options().shardVersion().isPresent()
                 || operation.options().databaseVersion().isPresent()
@@ -115,14 +114,12 @@ final class ClusterFence {
 
     /** Another shard's former address can belong to this member, and both shards' versions can be equal. */
     private void checkAddressee(Operation operation) {
-        RawCursor protocol = operation.request().find("$ostraka");
-        if (protocol != null
-                && protocol.document().get(ClusterProtocol.REPLICA_SET) instanceof BsonString meant
-                && !answersTo(meant.getValue())) {
+        String meant = operation.client().header().replicaSet();
+        if (meant != null && !answersTo(meant)) {
             throw ErrorCode.NOT_PRIMARY_OR_SECONDARY
                     .because(
                             "A request for replica set '%s' reached a member of '%s'. If the replica set has moved, run sh.addShard() with its new addresses.",
-                            meant.getValue().replace(ClusterProtocol.CONFIG_SET_PREFIX, ""), set.name())
+                            meant.replace(ClusterProtocol.CONFIG_SET_PREFIX, ""), set.name())
                     .with(new BsonDocument(RetryPolicy.DETACHED_FIELD, BsonBoolean.TRUE));
         }
     }
@@ -137,7 +134,7 @@ final class ClusterFence {
         @Override
         public RawDocument run(R request, Operation operation) {
             if (operation.client().ofCluster()) {
-                fence.check(inner.name(), operation);
+                fence.check(operation.command(), operation);
             }
             return inner.run(request, operation);
         }

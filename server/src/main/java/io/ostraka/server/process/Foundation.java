@@ -38,8 +38,11 @@ import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.filter.FilterParser;
 import io.ostraka.query.run.QueryLimits;
 import io.ostraka.query.run.RunContext;
+import io.ostraka.replicaset.RaftEndpoint;
 import io.ostraka.wire.client.ClusterClient;
+import io.ostraka.wire.server.RequestHandler;
 import io.ostraka.wire.server.WireServer;
+import io.ostraka.wire.transport.LocalServer;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
@@ -69,6 +72,7 @@ final class Foundation implements AutoCloseable {
 
     private volatile Dispatcher dispatcher;
     private volatile WireServer server;
+    private volatile LocalServer local;
     private volatile ClusterClient client;
     private volatile TaskScope tasks;
     private final ResourceHistory resources;
@@ -258,8 +262,9 @@ final class Foundation implements AutoCloseable {
         settings.key().timeSigner().ifPresent(dispatcher::signTimesWith);
         dispatcher.observeWith(analyzer);
         dispatcher.tellStateBy(() -> topology.versionOfError(told.isWritable()));
+        RequestHandler handler = new RaftEndpoint(member.set(), dispatcher::run);
         server = new WireServer(new WireServer.Parts(
-                tests ? failPoints.before(dispatcher::run, table) : dispatcher::run,
+                tests ? failPoints.before(handler, table) : handler,
                 operations,
                 cursors,
                 Optional.of(settings.key()),
@@ -271,6 +276,10 @@ final class Foundation implements AutoCloseable {
         tasks = member.taskRunner().newScope();
         analyzer.start(tasks);
         access.start(tasks);
+        settings.host().ifPresent(host -> {
+            local = server.serveLocally();
+            host.local().add(host.address(), local);
+        });
         ports.serve(server::serve);
     }
 
@@ -278,6 +287,9 @@ final class Foundation implements AutoCloseable {
     void stopServing() {
         if (tasks != null) {
             tasks.end();
+        }
+        if (local != null) {
+            settings.host().ifPresent(host -> host.local().remove(host.address(), local));
         }
         if (server != null) {
             server.close();

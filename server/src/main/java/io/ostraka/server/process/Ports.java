@@ -28,7 +28,12 @@ final class Ports {
         this.settings = settings;
         Sockets sockets = new Sockets(
                 FrameBounds.DEFAULT, settings.clock(), settings.security().tls());
-        transport = settings.network().isPresent() ? settings.network().get() : sockets;
+        if (settings.network().isPresent()) {
+            transport = settings.network().get(); // It sees every request, so that it can delay or drop it.
+        } else {
+            transport =
+                    settings.host().map(host -> host.local().beside(sockets)).orElse(sockets);
+        }
         port = bind(sockets);
     }
 

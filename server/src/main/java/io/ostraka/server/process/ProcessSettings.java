@@ -14,6 +14,7 @@ import io.ostraka.wire.common.ProcessHooks;
 import io.ostraka.wire.common.RecentLog;
 import io.ostraka.wire.server.ServerLimits;
 import io.ostraka.wire.transport.HostAddresses;
+import io.ostraka.wire.transport.LocalServers;
 import io.ostraka.wire.transport.Network;
 import java.util.List;
 import java.util.Optional;
@@ -58,8 +59,9 @@ public record ProcessSettings(
      *
      * @param address at which others reach it, whichever addresses it listens on
      * @param cluster the ID of the host's cluster; only a config server uses it
+     * @param local the host's members
      */
-    public record OnHost(String address, String cluster, Introduction introduction) {}
+    public record OnHost(String address, String cluster, Introduction introduction, LocalServers local) {}
     /** The key of a cluster that was given none: who reaches the port may act as a member, as without a key file in MongoDB. */
     public static final ClusterKey OPEN_KEY = ClusterKey.OPEN;
 

@@ -32,7 +32,7 @@ public final class ResourceHistory {
     private static final long OLDER_STEP_MILLIS = 60_000;
 
     /** The resident size comes from a file, which is read again only after the process has done this much work. */
-    private static final long RESIDENT_STEP_CPU_NANOS = 50_000_000;
+    private static final long RESIDENT_STEP_CPU_NANOS = 200_000_000;
 
     /** A negative value is one that the platform does not provide. */
     record Sample(long millis, long cpuNanos, long residentBytes, long heapBytes) {}
@@ -40,13 +40,23 @@ public final class ResourceHistory {
     /** Loads the management classes at the first tick, so that they do not delay the start. */
     private static final class Platform {
         static final OperatingSystemMXBean SYSTEM = ManagementFactory.getPlatformMXBean(OperatingSystemMXBean.class);
+
+        // All servers of the process share one reading.
+        private static long residentBytes;
+        private static long residentDueCpuNanos;
+
+        static synchronized long residentBytes(long cpuNanos) {
+            if (cpuNanos < 0 || cpuNanos >= residentDueCpuNanos) {
+                residentBytes = ProcessMemory.residentBytes().orElse(-1L);
+                residentDueCpuNanos = cpuNanos + RESIDENT_STEP_CPU_NANOS;
+            }
+            return residentBytes;
+        }
     }
 
     private final Clock clock;
     private final Deque<Sample> recent = new ArrayDeque<>();
     private final Deque<Sample> older = new ArrayDeque<>();
-    private long residentBytes;
-    private long residentDueCpuNanos;
 
     public ResourceHistory(Clock clock) {
         this.clock = clock;
@@ -55,10 +65,7 @@ public final class ResourceHistory {
     /** Must be called once a second, by one thread. */
     public void tick() {
         long cpuNanos = Platform.SYSTEM.getProcessCpuTime();
-        if (cpuNanos < 0 || cpuNanos >= residentDueCpuNanos) {
-            residentBytes = ProcessMemory.residentBytes().orElse(-1L);
-            residentDueCpuNanos = cpuNanos + RESIDENT_STEP_CPU_NANOS;
-        }
+        long residentBytes = Platform.residentBytes(cpuNanos);
         Runtime runtime = Runtime.getRuntime();
         add(new Sample(
                 clock.nanos() / 1_000_000, cpuNanos, residentBytes, runtime.totalMemory() - runtime.freeMemory()));

@@ -21,6 +21,11 @@ public interface AccessControl {
     RawDocument run(
             Command<?> command, Fields fields, Client client, BiFunction<RawDocument, Client, RawDocument> next);
 
+    /** Whether {@link #run} must also see this command if another server of the cluster sends it. That server has authorized it. */
+    default boolean watches(Command<?> command) {
+        return false;
+    }
+
     /** Receives a finished operation that has effects, with its error code or 0. */
     default void recordEffects(Operation operation, int result) {}
 

@@ -14,7 +14,6 @@ import io.ostraka.core.time.RunPermits;
 import io.ostraka.core.time.Timeouts;
 import java.util.concurrent.Semaphore;
 import java.util.concurrent.TimeUnit;
-import java.util.function.Supplier;
 import org.bson.BsonType;
 
 /**
@@ -62,36 +61,55 @@ public final class Admission {
         return clients.started.hasQueuedThreads();
     }
 
-    <T> T run(CommandRequirements.Kind kind, Operation operation, Supplier<T> command) {
+    /** The place of an admitted request. */
+    final class Place implements AutoCloseable {
+        private final Limits limits;
+        private final RunPermits enclosing;
+        private final boolean internal;
+
+        private Place(Limits limits, boolean internal) {
+            this.limits = limits;
+            this.internal = internal;
+            enclosing = limits.working.bind();
+        }
+
+        @Override
+        public void close() {
+            if (internal) {
+                startedInternal.add(-1);
+            }
+            limits.working.unbindAndRelease(enclosing);
+            limits.started.release();
+        }
+    }
+
+    /** Waits until a request may run on the current thread. The caller closes the result, which is null if the request needs no place. */
+    Place enter(CommandRequirements.Kind kind, Operation operation) {
         boolean exempt = switch (kind) {
             case STATELESS, CONTROL -> true;
             case READ, WRITE -> listsOperations(operation);
         };
         if (exempt) {
-            return command.get();
+            return null;
         }
-        Limits limits = operation.client().ofCluster() ? cluster : clients;
+        boolean internal = operation.client().ofCluster();
+        Limits limits = internal ? cluster : clients;
         acquire(limits.started, operation);
         try {
             acquire(limits.working, operation);
-            return limits.working.runAndRelease(operation.client().ofCluster() ? () -> runInternal(command) : command);
-        } finally {
+        } catch (RuntimeException | Error failed) {
             limits.started.release();
+            throw failed;
         }
-    }
-
-    /** Rejects a request if the JVM is at its limit and this member is above its share. A lone member never is. */
-    private <T> T runInternal(Supplier<T> command) {
-        try {
-            if (!startedInternal.allows(startedInternal.add(1), Math.max(maxStarted(), CLUSTER_REQUESTS))) {
-                throw TEMPORARILY_UNAVAILABLE
-                        .because("Too many operations are running on the members of this process. Retry later.")
-                        .asOverload();
-            }
-            return command.get();
-        } finally {
-            startedInternal.add(-1);
+        Place place = new Place(limits, internal);
+        // A request is rejected if the JVM is at its limit and this member is above its share. A lone member never is.
+        if (internal && !startedInternal.allows(startedInternal.add(1), Math.max(maxStarted(), CLUSTER_REQUESTS))) {
+            place.close();
+            throw TEMPORARILY_UNAVAILABLE
+                    .because("Too many operations are running on the members of this process. Retry later.")
+                    .asOverload();
         }
+        return place;
     }
 
     /** Whether this is the aggregation behind mongosh's {@code db.currentOp()}. */

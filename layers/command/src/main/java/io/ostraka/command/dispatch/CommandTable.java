@@ -17,7 +17,7 @@ import org.bson.BsonString;
 /** The immutable registry of a process's commands. */
 public final class CommandTable {
     private final TreeMap<String, Command<?>> byName = new TreeMap<>();
-    private final Map<String, Command<?>> bySpelling = new HashMap<>();
+    private final Map<String, TableEntry<?>> bySpelling = new HashMap<>();
     private final Map<String, String> elsewhere;
 
     /** Unsupported commands, with the reason or an alternative. */
@@ -43,12 +43,13 @@ public final class CommandTable {
         this.elsewhere = Map.copyOf(elsewhere);
         for (Command<?> command : commands) {
             Check.that(byName.put(command.name(), command) == null, "command " + command.name() + " stands once");
-            add(command.name(), command);
-            command.aliases().forEach(alias -> add(alias, command));
+            TableEntry<?> entry = TableEntry.of(command);
+            add(command.name(), entry);
+            command.aliases().forEach(alias -> add(alias, entry));
         }
     }
 
-    private void add(String spelling, Command<?> command) {
+    private void add(String spelling, TableEntry<?> command) {
         Check.that(bySpelling.put(spelling, command) == null, "spelling " + spelling + " means one command");
     }
 
@@ -76,20 +77,26 @@ public final class CommandTable {
         return Optional.ofNullable(bySpelling.get(spelling));
     }
 
+    /** Returns null for an unknown command. */
+    TableEntry<?> entry(String spelling) {
+        return bySpelling.get(spelling);
+    }
+
     /** Returns a command, or throws CommandNotFound. */
     public Command<?> get(String spelling) {
         Command<?> command = bySpelling.get(spelling);
-
         if (command == null) {
-            String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
-            CommandException error =
-                    COMMAND_NOT_FOUND.because("no such command: '%s'%s", spelling, advice == null ? "" : ". " + advice);
-            // Tools recognize a router by this field.
-            throw elsewhere.containsKey(spelling)
-                    ? error.with(new BsonDocument("info", new BsonString("mongos")))
-                    : error;
+            throw notFound(spelling);
         }
         return command;
+    }
+
+    CommandException notFound(String spelling) {
+        String advice = elsewhere.getOrDefault(spelling, NEVER.get(spelling));
+        CommandException error =
+                COMMAND_NOT_FOUND.because("no such command: '%s'%s", spelling, advice == null ? "" : ". " + advice);
+        // Tools recognize a router by this field.
+        return elsewhere.containsKey(spelling) ? error.with(new BsonDocument("info", new BsonString("mongos"))) : error;
     }
 
     /** All commands, sorted by name. */

@@ -1,12 +1,10 @@
 package io.ostraka.command.dispatch;
 
-import static io.ostraka.core.error.ErrorCode.CLUSTER_TIME_FAILS_RATE_LIMITER;
 import static io.ostraka.core.error.ErrorCode.INTERNAL_ERROR;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
 import static io.ostraka.core.error.ErrorCode.UNAUTHORIZED;
 
-import io.ostraka.core.bson.Decoding;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
@@ -24,17 +22,17 @@ import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationWrites;
 import io.ostraka.core.operation.Operations;
+import io.ostraka.core.operation.RequestHeader;
 import io.ostraka.core.operation.RequestShape;
 import io.ostraka.core.operation.Tenant;
-import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.operation.User;
 import io.ostraka.core.script.Scripts;
-import io.ostraka.core.time.Cancellation;
 import io.ostraka.core.time.Clock;
 import io.ostraka.wire.auth.ClusterTimeSigner;
-import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.message.Message;
 import io.ostraka.wire.message.Reply;
 import io.ostraka.wire.transport.FrameBounds;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.CompletableFuture;
@@ -43,28 +41,30 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonInvalidOperationException;
 import org.bson.BsonString;
-import org.bson.BsonTimestamp;
-import org.bson.BsonType;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
 /**
- * Looks up, authorizes, parses and runs commands on the caller's thread, and converts results and exceptions to
- * replies. Thread-safe.
+ * Takes a request from its message to its reply, on the caller's thread. The methods are in the order in which a request passes
+ * them. Only the first server that receives a request authorizes it and applies defaults and query settings. A request from another
+ * server of the cluster carries the results in its {@link RequestHeader}. Thread-safe.
  */
+@NullMarked
 public final class Dispatcher {
-    /** The arrays of the write commands, which stay outside the body if they are sent as document sequences. */
-    private static final Set<String> BATCH_FIELDS = Set.of("documents", "updates", "deletes", "ops", "nsInfo");
-
     private static final Logger LOG = LoggerFactory.getLogger(Dispatcher.class);
 
-    /** How far ahead a client's {@code $clusterTime} may be: a year, as in MongoDB. */
-    private static final long DRIFT_SECONDS = 365L * 24 * 3_600;
+    /** The arrays of the write commands, which stay outside the body if they are sent as document sequences. */
+    private static final Set<String> BATCH_FIELDS = Set.of("documents", "updates", "deletes", "ops", "nsInfo");
 
     /** The parsed size of a driver's handshake, which is never charged. */
     private static final long HANDSHAKE_BYTES = 48 << 10;
 
-    private static final int ADDED_BYTES = 192;
+    /** Fits the fields that every reply has. */
+    private static final int TRAILER_BYTES = 192;
+
+    private static final Runnable NO_CHECK = () -> {};
 
     /** State change errors, which make drivers refresh their topology. */
     private static final Set<ErrorCode> OF_STATE = Set.of(
@@ -80,21 +80,17 @@ public final class Dispatcher {
     private final ClusterTimeSource time;
     private final Clock clock;
     private final Operations operations;
-    private final OpCounters counters = new OpCounters();
-    private final SlowOperations slow;
     private final Admission admission;
     private final KnownSessions sessions;
     private final DefaultConcerns concerns;
+    private final TimeGossip gossip;
+    private final RequestRecorder recorder;
     private volatile boolean configServer;
-    private volatile Optional<ClusterTimeSigner> signer = Optional.empty();
     private volatile QueryRules rules = QueryRules.NONE;
-    private volatile ClientGate gate = ClientGate.OPEN;
+    private volatile @Nullable ClientGate gate;
     private volatile Scripts scripts = Scripts.DISABLED;
-    private volatile Supplier<Runnable> stepDownChecks = () -> () -> {};
-    private volatile CommandObserver observer = CommandObserver.NONE;
-    private volatile LongConsumer latencies = _ -> {};
-    private volatile CommandObserver.Timer timer = (_, _, _, _) -> {};
-    private volatile Optional<Supplier<BsonDocument>> topologyVersion = Optional.empty();
+    private volatile Supplier<Runnable> stepDownChecks = () -> NO_CHECK;
+    private volatile @Nullable Supplier<BsonDocument> topologyVersion;
 
     /** Creates a dispatcher without default concerns. */
     public Dispatcher(
@@ -125,14 +121,15 @@ public final class Dispatcher {
         this.time = time;
         this.clock = clock;
         this.operations = operations;
-        this.slow = slow;
         this.admission = admission;
         this.sessions = sessions;
+        gossip = new TimeGossip(time, clock);
+        recorder = new RequestRecorder(slow, clock);
     }
 
     /** Sets the source of the {@code topologyVersion} in state change errors. */
     public void tellStateBy(Supplier<BsonDocument> version) {
-        topologyVersion = Optional.of(version);
+        topologyVersion = version;
     }
 
     /** Sets the query settings and write blocking that apply to clients. */
@@ -154,21 +151,21 @@ public final class Dispatcher {
     }
 
     public void observeWith(CommandObserver commands) {
-        observer = commands;
+        recorder.observer = commands;
     }
 
     public void timeWith(CommandObserver.Timer commands) {
-        timer = commands;
+        recorder.timer = commands;
     }
 
     /** Reports the duration of each query and document write, in nanoseconds. */
-    public void reportLatencyTo(LongConsumer recorder) {
-        latencies = recorder;
+    public void reportLatencyTo(LongConsumer consumer) {
+        recorder.latencies = consumer;
     }
 
     /** Signs the cluster times sent to clients, and accepts only signed ones from them. */
     public void signTimesWith(ClusterTimeSigner timeSigner) {
-        signer = Optional.of(timeSigner);
+        gossip.signWith(timeSigner);
     }
 
     public CommandTable table() {
@@ -176,11 +173,16 @@ public final class Dispatcher {
     }
 
     public OpCounters counters() {
-        return counters;
+        return recorder.counters;
     }
 
     public Operations operations() {
         return operations;
+    }
+
+    /** Admits the cluster's requests ahead of those to the shards in this JVM, which can be waiting for them. */
+    public void serveAsConfigServer() {
+        configServer = true;
     }
 
     /** Runs a request. Failures become error replies. */
@@ -190,101 +192,35 @@ public final class Dispatcher {
 
     /** Runs a request that is interrupted when {@code killed} completes, unless it outlives its client. */
     public Reply run(Message message, Client client, CompletableFuture<CommandException> killed) {
+        RawDocument body = message.body();
+        String spelling = Objects.requireNonNullElse(body.firstName(), "");
+        TableEntry<?> command = table.entry(spelling);
         OperationWrites writes = new OperationWrites();
-        RawDocument request = message.body();
-        // A getMore that fails closes its cursor, so this cannot be asked afterwards.
         boolean changeStream = false;
         try {
-            changeStream = table.find(String.valueOf(request.firstName()))
-                    .filter(command -> command.readsChangeStream(request))
-                    .isPresent();
-            RawDocument reply = runOrThrow(message, client, killed, writes);
+            // A getMore that fails closes its cursor, so this cannot be asked afterwards.
+            changeStream = command != null && command.readsChangeStream(body);
+            reserveMemory(command, message, client, killed);
+            RawDocument reply = authorize(command, spelling, message, client, killed, writes);
             FrameBounds.checkFits("The reply", reply.size());
-            return answered(client, reply, writes);
-        } catch (CommandException refused) {
-            return failed(
-                    client,
-                    writes,
-                    RetryLabels.on(
-                            DriverPhrases.avoid(DriverPhrases.forClient(refused, client), request),
-                            request,
-                            changeStream,
-                            writes));
-        } catch (OutOfMemoryError e) {
-            LogEvent.log(
-                    LOG.atError(),
-                    20_000_069,
-                    "Command {command} ran out of heap",
-                    message.body().firstName(),
-                    e);
-            return failed(
-                    client,
-                    writes,
-                    ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
-                            "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
-                            message.body().firstName()));
-        } catch (StackOverflowError tooDeep) {
-            // Each kind of nesting has its own limit, but views, joins and stages can multiply them.
-            return failed(
-                    client,
-                    writes,
-                    ErrorCode.OVERFLOW.because(
-                            "The request is nested too deeply to run. Use fewer levels of expressions, views or joins."));
-        } catch (RuntimeException bug) {
-            LogEvent.log(
-                    LOG.atError(),
-                    20_000_068,
-                    "Command {command} failed unexpectedly",
-                    message.body().firstName(),
-                    bug);
-            return failed(
-                    client,
-                    writes,
-                    INTERNAL_ERROR.because("%s: %s", bug.getClass().getSimpleName(), String.valueOf(bug.getMessage())));
+            return succeed(reply, client, writes);
+        } catch (CommandException error) {
+            CommandException worded = DriverPhrases.avoid(DriverPhrases.forClient(error, client), body);
+            return fail(RetryLabels.on(worded, body, changeStream, writes), client, writes);
+        } catch (RuntimeException | OutOfMemoryError | StackOverflowError unexpected) {
+            return fail(translate(unexpected, spelling), client, writes);
         }
     }
 
-    private RawDocument runOrThrow(
-            Message received, Client client, CompletableFuture<CommandException> killed, OperationWrites writes) {
-        admit(received, client, killed);
-        // Forwarding and the audit log use only the body, and must see the request that was authorized.
-        Message message = client.ofCluster() ? received : received.withSequencesInBody(BATCH_FIELDS);
-        RawDocument sent = client.ofCluster() ? message.body() : NullOptions.remove(message.body());
-        GenericFields own = GenericFields.parse(sent);
-        own.clusterTime().ifPresent(heard -> hear(heard, sent, client));
-        if (client.ofCluster()) {
-            own.configTime().ifPresent(time::configHeard);
-        }
-        String spelling = sent.firstName() == null ? "" : sent.firstName();
-        Command<?> command = table.get(spelling);
-        Fields fields = new Fields(command.name(), own.database(), sent, message.sequences());
-        return access.run(
-                command,
-                fields,
-                client.ofCluster() ? withOrigin(client, sent) : client,
-                (body, sender) -> runAuthorized(command, fields.withBody(body), own, sender, killed, writes));
-    }
-
-    private static Client withOrigin(Client member, RawDocument request) {
-        RawCursor envelope = request.find("$ostraka");
-        RawCursor origin = envelope == null ? null : envelope.document().find(ClusterProtocol.CLIENT);
-        return origin != null && origin.isDocument()
-                ? member.withMetadata(origin.document().compact())
-                : member;
-    }
-
-    /** Admits the cluster's requests ahead of those to the shards in this JVM, which can be waiting for them. */
-    public void serveAsConfigServer() {
-        configServer = true;
-    }
-
-    /** Runs before anything is decoded. The server builds internal commands itself, in batches of bounded size. */
-    private void admit(Message message, Client client, CompletableFuture<CommandException> killed) {
-        Optional<Command<?>> command = table.find(String.valueOf(message.body().firstName()));
-        String name = command.map(Command::name).orElse("");
-        boolean internal = client.ofCluster()
-                && command.isPresent()
-                && command.get().needs().internal();
+    /** Waits for the memory to parse a request. Servers build internal commands themselves, in batches of bounded size. */
+    private void reserveMemory(
+            @Nullable TableEntry<?> command,
+            Message message,
+            Client client,
+            CompletableFuture<CommandException> killed) {
+        String name = command == null ? "" : command.name();
+        boolean internal =
+                client.ofCluster() && command != null && command.needs().internal();
         long parsedBytes = internal ? 0 : RequestSize.of(name, message);
         MemoryAdmission memory = MemoryAccount.current().admission();
         if (access.awaitsLogin(client)) {
@@ -292,159 +228,163 @@ public final class Dispatcher {
             memory.start(Ceiling.LOGIN, MemoryUse.UNAUTHENTICATED, charged, clock, (_, _) -> {});
             return;
         }
-        try (QueuedRequest queued = new QueuedRequest(
-                operations, command.isPresent(), () -> queued(name, message.body(), client, killed))) {
-            memory.start(
-                    Ceiling.ofWork(
-                            client.ofCluster(),
-                            internal || message.isInTransaction() || (client.ofCluster() && configServer)),
-                    client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED,
-                    parsedBytes,
-                    clock,
-                    queued);
+        boolean urgent = internal || (client.ofCluster() && configServer) || message.isInTransaction();
+        MemoryUse use = client.ofCluster() ? MemoryUse.PARSED_CLUSTER : MemoryUse.PARSED;
+        try (QueuedRequest queued = new QueuedRequest(operations, name, message.body(), client, killed, clock)) {
+            memory.start(Ceiling.ofWork(client.ofCluster(), urgent), use, parsedBytes, clock, queued);
         }
     }
 
-    /** Represents a request that has not been parsed yet, so that its time limit and cancellation end its wait. */
-    private Operation queued(String name, RawDocument body, Client client, CompletableFuture<CommandException> killed) {
-        RawCursor limit = body.find("maxTimeMS");
-        long millis = limit != null && limit.isNumber()
-                ? Math.min(Integer.MAX_VALUE, limit.value().asNumber().longValue())
-                : 0;
-        RawCursor first = body.cursor();
-        return new Operation(
-                operations.nextId(),
-                client,
-                name,
-                first.next() && first.type() == BsonType.STRING && first.valueSize() <= Namespace.MAX_BYTES
-                        ? new RawBuilder().element(first).build()
-                        : RawDocument.EMPTY,
-                Operation.Options.of(body.get("$db") instanceof BsonString database ? database.getValue() : "admin"),
-                deadline(millis),
-                clock.nanos(),
-                killed,
-                new OperationWrites());
+    /** Parses the arguments that all commands have, and runs the request under access control. */
+    private RawDocument authorize(
+            @Nullable TableEntry<?> command,
+            String spelling,
+            Message received,
+            Client connected,
+            CompletableFuture<CommandException> killed,
+            OperationWrites writes) {
+        // Forwarding and the audit log use only the body, and must see the request that was authorized.
+        Message message = connected.ofCluster() ? received : received.withSequencesInBody(BATCH_FIELDS);
+        RawDocument body = connected.ofCluster() ? message.body() : NullOptions.remove(message.body());
+        Fields fields = new Fields(command == null ? "command" : command.name(), "", body, message.sequences());
+        GenericFields generic = fields.generic();
+        gossip.receive(generic, body, connected);
+        if (command == null) {
+            throw table.notFound(spelling);
+        }
+        if (connected.ofCluster()) {
+            Client member = connected.sending(RequestHeader.parse(generic.header()), fields.rawArray(User.ROLES_FIELD));
+            Tenant tenant = member.header().tenant(); // A router splits and rewrites the requests that name it.
+            if (!access.watches(command)) {
+                return start(command, fields, generic, member, tenant, killed, writes);
+            }
+            return access.run(
+                    command, fields, member, (_, _) -> start(command, fields, generic, member, tenant, killed, writes));
+        }
+        return access.run(
+                command,
+                fields,
+                connected,
+                (allowed, client) -> applyRules(command, fields.withBody(allowed), generic, client, killed, writes));
     }
 
-    private Deadline deadline(long maxTimeMillis) {
-        Deadline fromNow = Deadline.in(clock, maxTimeMillis);
-        return fromNow.isNever()
-                ? fromNow
-                : new Deadline(
-                        clock,
-                        fromNow.atNanos() - MemoryAccount.current().admission().waitedNanos());
-    }
-
-    private RawDocument runAuthorized(
-            Command<?> command,
+    /** Applies the Stable API, the default concerns and the query settings to a client's request. */
+    private RawDocument applyRules(
+            TableEntry<?> command,
             Fields authorized,
-            GenericFields own,
+            GenericFields sent,
             Client client,
             CompletableFuture<CommandException> killed,
             OperationWrites writes) {
-        RawDocument sent = authorized.body();
-        if (own.apiStrict() && !client.ofCluster()) {
-            StableApi.check(command.name(), sent);
+        RawDocument body = authorized.body();
+        if (sent.apiStrict()) {
+            StableApi.check(command.name(), body);
         }
         Supplier<Operation> waiter = () -> new Operation(
                 0,
                 client,
                 command.name(),
                 RawDocument.EMPTY,
-                own.options(),
-                deadline(own.maxTimeMillis()),
+                sent.options(),
+                QueuedRequest.deadline(clock, sent.maxTimeMillis()),
                 clock.nanos(),
                 killed,
                 writes);
-        Optional<RawDocument> completed =
-                client.ofCluster() ? Optional.empty() : withDefaults(command, sent, own.options(), waiter);
+        Optional<RawDocument> changed = RequestDefaults.add(concerns, command, body, sent.options(), waiter);
+        Optional<Tenant> tenant = command.accessesDocuments() ? tenantOf(command, authorized) : Optional.empty();
         // Stateless commands such as hello must work without reading stored settings.
-        boolean ruled = !client.ofCluster() && command.needs().kind() == CommandRequirements.Kind.READ;
-        boolean shaped = command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE);
-        Optional<Tenant> tenant = shaped ? tenant(command, authorized, client) : Optional.empty();
-        Optional<RawDocument> changed = ruled
-                ? rules.apply(own.database(), completed.orElse(sent), client, tenant)
-                        .or(() -> completed)
-                : completed;
-        RawDocument body = changed.orElse(sent);
-        GenericFields generic = changed.map(GenericFields::parse).orElse(own);
-        String database = generic.database();
-        String namespace = namespace(command, body, database);
-        checkAllowed(command, database, client);
-        if (!client.ofCluster()) {
+        if (command.needs().kind() == CommandRequirements.Kind.READ) {
+            Optional<RawDocument> ruled = rules.apply(sent.database(), changed.orElse(body), client, tenant);
+            changed = ruled.isPresent() ? ruled : changed;
+        }
+        Fields fields = authorized.withBody(changed.orElse(body));
+        GenericFields generic = changed.isPresent() ? fields.generic() : sent;
+        if (command.needs().internal()) {
+            throw UNAUTHORIZED.because(
+                    "not authorized on %s to execute command %s: it is reserved for internal cluster use",
+                    generic.database(), command.name());
+        }
+        return start(command, fields, generic, client, tenant.orElse(null), killed, writes);
+    }
 
-            Concerns.check(command, generic.options());
+    private Optional<Tenant> tenantOf(Command<?> command, Fields fields) {
+        TenantFields tenants = rules.tenants();
+        try {
+            return tenants.tenantOf(command.name(), fields);
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
+            Advisory.STATISTICS.report(failure);
+            return Optional.empty();
         }
-        if (generic.options().transaction() != Operation.InTransaction.NO && !command.inTransactions()) {
-            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
-                    "Cannot run '%s' in a multi-document transaction.", command.name());
-        }
+    }
+
+    /** Creates the operation of a request, and runs it. */
+    private RawDocument start(
+            TableEntry<?> command,
+            Fields fields,
+            GenericFields generic,
+            Client client,
+            @Nullable Tenant tenant,
+            CompletableFuture<CommandException> killed,
+            OperationWrites writes) {
+        checkOptions(command, generic.options(), client);
         Operation.Options options = generic.options().ownedBy(client);
         // Commands that need no login do not know their user, so they cannot name a session.
-        if (!access.requiresLogin()
+        boolean knowsUser = !access.requiresLogin()
                 || client.ofCluster()
-                || client.user().digest().isPresent()) {
-            options.lsid().ifPresent(sessions::used);
+                || client.user().digest().isPresent();
+        if (knowsUser && options.lsid().isPresent()) {
+            sessions.used(options.lsid().get());
         }
-        long started = clock.nanos();
-        Optional<Deadline> inherited = command.cursorDeadline(body);
+        boolean getMore = command.name().equals("getMore");
+        Deadline inherited = getMore ? command.cursorDeadline(fields.body()).orElse(null) : null;
         Operation operation = new Operation(
                 operations.nextId(),
                 client,
                 command.name(),
-                Secrets.redact(command.name(), body),
+                Secrets.redact(command.name(), fields.body()),
                 options,
-                inherited.orElseGet(() -> deadline(generic.maxTimeMillis())),
-                started,
+                inherited != null ? inherited : QueuedRequest.deadline(clock, generic.maxTimeMillis()),
+                clock.nanos(),
                 new CompletableFuture<>(),
                 writes);
+        operation.killWith(killed);
         WriteIds.assign(command, operation, time);
-        var _ = killed.thenAccept(reason -> {
-            if (!operation.outlivesClient()) {
-                operation.kill(reason);
+        if (command.accessesDocuments()) {
+            operation.examined().setShape(shapeOf(command, fields, client));
+            if (tenant != null) {
+                operation.examined().setTenant(tenant);
             }
-        });
-        Fields fields = authorized.withBody(body);
-        if (shaped) {
-            operation.examined().setShape(shape(command, fields, client));
-            tenant.ifPresent(operation.examined()::setTenant);
         }
-        if (fields.bool("help", false) && body.find("help") != null) {
-            return help(command);
+        if (fields.bool("help", false)) {
+            return new RawBuilder()
+                    .put("help", "help for: " + command.name() + " (see docs/reference/commands.md)")
+                    .build();
         }
-        counters.count(command.name(), fields);
+        recorder.counters.count(command.name(), fields);
         try {
             // A getMore's own maxTimeMS is the time to wait for new data.
-            boolean awaits = command.name().equals("getMore") && inherited.isEmpty();
-            RawDocument reply =
-                    runAdmitted(command, namespace, fields, operation, awaits ? operation.unhurried() : operation);
-            if (!WriteTimes.isReportable(operation, reply)) {
-                writes.clearTime();
-            }
-            return reply;
+            return admit(command, fields, operation, getMore && inherited == null ? operation.unhurried() : operation);
         } catch (RuntimeException | StackOverflowError failed) {
-            counters.failed(command.name());
+            recorder.counters.failed(command.name());
             throw failed;
-        } finally {
-            long took = clock.nanos() - started - operation.examined().idleNanos();
-            Advisory.STATISTICS.run(() -> counters.usage().note(namespace, command, took));
         }
     }
 
-    /** A router splits and rewrites requests, so a shard takes the tenant that it sends. */
-    private Optional<Tenant> tenant(Command<?> command, Fields fields, Client client) {
-        if (!client.ofCluster()) {
-            TenantFields tenants = rules.tenants();
-            return Advisory.STATISTICS.get(() -> tenants.tenantOf(command.name(), fields), Optional.empty());
+    private static void checkOptions(Command<?> command, Operation.Options options, Client client) {
+        if (command.needs().adminOnly() && !options.database().equals("admin")) {
+            throw UNAUTHORIZED.because("%s may only be run against the admin database.", command.name());
         }
-        RawCursor envelope = fields.body().find("$ostraka");
-        RawCursor sent = envelope == null ? null : envelope.document().find(ClusterProtocol.TENANT);
-        RawCursor value = sent == null ? null : sent.document().cursor();
-        return value != null && value.next() ? Tenant.of(value.name(), value) : Optional.empty();
+        if (!client.ofCluster()) {
+            Concerns.check(command, options);
+        }
+        if (options.transaction() != Operation.InTransaction.NO && !command.inTransactions()) {
+            throw OPERATION_NOT_SUPPORTED_IN_TRANSACTION.because(
+                    "Cannot run '%s' in a multi-document transaction.", command.name());
+        }
     }
 
     /** A batch has the shape of its first statement. A router rewrites queries, so a shard takes the hash that it sends. */
-    private static RequestShape shape(Command<?> command, Fields fields, Client client) {
+    private static RequestShape shapeOf(Command<?> command, Fields fields, Client client) {
         RawDocument body = fields.body();
         String database = fields.database();
         if (command.is(CommandTrait.DOCUMENT_WRITE) || QueryRules.INTERNAL_DATABASES.contains(database)) {
@@ -459,96 +399,75 @@ public final class Dispatcher {
         if (!client.ofCluster()) {
             return RequestShape.of(database, body);
         }
-        RawCursor envelope = body.find("$ostraka");
-        RawCursor hash = envelope == null ? null : envelope.document().find(ClusterProtocol.SHAPE_HASH);
-        return hash == null
-                ? RequestShape.unreported(database, body, body)
-                : RequestShape.routed(database, body, hash.string());
+        String hash = client.header().shapeHash();
+        return hash == null ? RequestShape.unreported(database, body, body) : RequestShape.routed(database, body, hash);
     }
 
-    /** Advances the cluster time, and rejects a client's time that is implausibly far ahead. */
-    private void hear(BsonTimestamp heard, RawDocument request, Client client) {
-        if (signer.isPresent() && !client.ofCluster() && !isSignedAdvance(heard, request, client)) {
-            return;
+    /**
+     * Parses the command, lists it in {@code $currentOp}, runs it when it has a place, and records how it ended.
+     *
+     * @param waiter the operation whose deadline limits the waits
+     */
+    private <R> RawDocument admit(TableEntry<R> command, Fields fields, Operation operation, Operation waiter) {
+        R request = parse(command, fields);
+        RawDocument reply = null;
+        CommandException error = null;
+        operations.begin(operation);
+        try (var _ = admission.enter(command.needs().kind(), waiter)) {
+            waiter.checkAlive();
+            WriteBlock.check(rules, command, operation);
+            ClientGate direct = operation.client().ofCluster() ? null : gate;
+            reply = direct == null
+                    ? execute(command, request, operation, waiter)
+                    : direct.run(command.name(), fields, waiter, () -> execute(command, request, operation, waiter));
+        } catch (CommandException failed) {
+            error = preventResend(failed, operation);
+            throw error;
+        } finally {
+            operations.end(operation);
+            record(command, fields, operation, reply, error);
         }
-        if (!client.ofCluster() && isTooFarAhead(heard)) {
-            time.refresh();
-            if (isTooFarAhead(heard)) {
-                throw CLUSTER_TIME_FAILS_RATE_LIMITER.because(
-                        "New cluster time, %d, is too far from this node's wall clock time, %d.",
-                        Integer.toUnsignedLong(heard.getTime()), clock.wallMillis() / 1_000);
-            }
+        if (!WriteTimes.isReportable(operation, reply)) {
+            operation.writes().clearTime();
         }
-        time.heard(heard, client.ofCluster());
+        return reply;
     }
 
-    private boolean isTooFarAhead(BsonTimestamp heard) {
-        return Integer.toUnsignedLong(heard.getTime())
-                > Math.max(clock.wallMillis() / 1_000, time.clusterTime().getValue() >>> 32) + DRIFT_SECONDS;
-    }
-
-    private boolean isSignedAdvance(BsonTimestamp heard, RawDocument request, Client client) {
-        return client.connection().isAuthenticated()
-                && heard.compareTo(time.clusterTime()) > 0
-                && signer.orElseThrow()
-                        .verify(heard, request.find("$clusterTime").document());
-    }
-
-    /** Ignores the current defaults, so that an unsatisfiable default write concern can be corrected. */
-    private static final String SETS_DEFAULTS = "setDefaultRWConcern";
-
-    /** Adds the default concerns to a request; empty if nothing needs to be added. */
-    private Optional<RawDocument> withDefaults(
-            Command<?> command, RawDocument body, Operation.Options options, Supplier<Operation> waiter) {
-        boolean inside = options.transaction() != Operation.InTransaction.NO;
-        boolean writes = command.is(CommandTrait.ENDS_TRANSACTION)
-                || command.needs().kind() != CommandRequirements.Kind.CONTROL
-                        && WriteConcernGate.writes(command, body)
-                        && !inside
-                        && !command.needs().internal()
-                        && !command.name().equals(SETS_DEFAULTS);
-        boolean reads = command.is(CommandTrait.QUERY) && !inside;
-        Optional<RawDocument> write = writes
-                ? completeWriteConcern(options.writeConcern().orElse(RawDocument.EMPTY), waiter)
-                : Optional.empty();
-        Optional<RawDocument> read = reads && options.readConcern().isEmpty() ? concerns.read() : Optional.empty();
-        if (write.isEmpty() && read.isEmpty() || options.database().equals("local")) {
-            return Optional.empty();
-        }
-        RawBuilder whole = new RawBuilder(body.size() + 128);
-        for (RawCursor field = body.cursor(); field.next(); ) {
-            if (write.isEmpty() || !field.nameEquals("writeConcern")) {
-                whole.element(field);
-            }
-        }
-        write.ifPresent(concern -> whole.put("writeConcern", concern));
-        read.ifPresent(concern -> whole.put("readConcern", concern));
-        return Optional.of(whole.build());
-    }
-
-    /** As in MongoDB, an empty concern takes the whole default, and one such as {@code {j: true}} takes its {@code w}. */
-    private Optional<RawDocument> completeWriteConcern(RawDocument given, Supplier<Operation> waiter) {
-        if (given.find("w") != null) {
-            return Optional.empty();
-        }
-        concerns.awaitLoaded(waiter);
-        return concerns.write()
-                .map(defaults -> given.isEmpty()
-                        ? defaults
-                        : new RawBuilder()
-                                .element(defaults.find("w"))
-                                .elements(given)
-                                .build());
-    }
-
-    /** Reports a nested value of the wrong type as TypeMismatch. */
+    /** Rejects unknown fields, and reports a nested value of the wrong type as TypeMismatch. */
     private static <R> R parse(Command<R> command, Fields fields) {
         try {
-            return command.parse(fields);
+            R request = command.parse(fields);
+            fields.refuseUnknown();
+            return request;
         } catch (BsonInvalidOperationException wrong) {
             throw TYPE_MISMATCH.because(
                     "a value in the command '%s' has the wrong type: %s", command.name(), wrong.getMessage());
         }
+    }
+
+    /** Runs the command with its state bound to the thread, and again if it was refused memory before it had an effect. */
+    private <R> RawDocument execute(TableEntry<R> command, R request, Operation operation, Operation waiter) {
+        Runnable stepDownCheck = needsPrimary(command, operation) ? stepDownChecks.get() : NO_CHECK;
+        try (var running = new RunningCommand(command, operation, waiter);
+                var attempts = operation.memory().admission().attempts(running)) {
+            while (true) {
+                try (var _ = scripts.open(waiter, stepDownCheck)) {
+                    return command.run(request, operation);
+                } catch (CommandException error) {
+                    attempts.awaitNext(error, clock, waiter::waitForMemory);
+                }
+            }
+        } finally {
+            if (operation.isInTransaction()) {
+                operation.writes().markUnrepeatable();
+            }
+        }
+    }
+
+    private static boolean needsPrimary(Command<?> command, Operation operation) {
+        return operation.isInTransaction()
+                || (WriteConcernGate.writes(command, operation.request())
+                        && !operation.database().equals("local"));
     }
 
     /** Routers resend any command after an error that says it did not run, so one that has written must report another. */
@@ -568,98 +487,22 @@ public final class Dispatcher {
                 operation.command(), String.valueOf(failed.getMessage()));
     }
 
-    private <R> RawDocument runAdmitted(
-            Command<R> command, String namespace, Fields fields, Operation operation, Operation waiter) {
-        R request = parse(command, fields);
-        fields.refuseUnknown();
-
-        operations.begin(operation);
-        Optional<RawDocument> reply = Optional.empty();
-        Optional<CommandException> error = Optional.empty();
-        try {
-            RawDocument answer = admission.run(command.needs().kind(), waiter, () -> {
-                waiter.checkAlive();
-                WriteBlock.check(rules, command, operation);
-                Supplier<RawDocument> execution = () -> execute(command, request, operation, waiter);
-                return Cancellation.checkedBy(
-                        waiter::checkAlive,
-                        operation.client().ofCluster()
-                                ? execution
-                                : () -> gate.run(command.name(), fields, waiter, execution));
-            });
-            reply = Optional.of(answer);
-            Advisory.STATISTICS.run(() -> {
-                counters.work().succeeded(operation, answer);
-                if (!operation.client().ofCluster() && !operation.isAnalysis()) {
-                    observer.succeeded(command.name(), namespace, fields);
-                }
-            });
-            return answer;
-        } catch (CommandException failed) {
-            CommandException reported = preventResend(failed, operation);
-            error = Optional.of(reported);
-            throw reported;
-        } finally {
-            operations.end(operation);
-            if (!operation.writes().effects().isEmpty()) {
-                access.recordEffects(
-                        operation,
-                        reply.isPresent()
-                                ? 0
-                                : error.map(CommandException::number).orElse(INTERNAL_ERROR.number()));
-            }
-            recordEnd(command, namespace, fields, operation, reply, error);
-        }
-    }
-
-    private void recordEnd(
-            Command<?> command,
-            String namespace,
+    private void record(
+            TableEntry<?> command,
             Fields fields,
             Operation operation,
-            Optional<RawDocument> reply,
-            Optional<CommandException> error) {
-        long took =
-                clock.nanos() - operation.startedNanos() - operation.examined().idleNanos();
-        Advisory.STATISTICS.run(() -> {
-            counters.work().examined(operation);
-            operation.examined().finished(took);
-            if (!operation.client().ofCluster()) {
-                operation
-                        .examined()
-                        .tenant()
-                        .ifPresent(tenant -> counters.tenants().add(tenant, took, operation.startedNanos() + took));
-            }
-            if (command.is(CommandTrait.QUERY) || command.is(CommandTrait.DOCUMENT_WRITE)) {
-                latencies.accept(took);
-            }
-            timer.finished(operation, namespace, fields, took);
-        });
+            @Nullable RawDocument reply,
+            @Nullable CommandException error) {
+        if (!operation.writes().effects().isEmpty()) {
+            int failure = error == null ? INTERNAL_ERROR.number() : error.number();
+            access.recordEffects(operation, reply != null ? 0 : failure);
+        }
+        String namespace = namespace(command, fields.body(), fields.database());
+        long tookNanos = recorder.tookNanos(operation);
+        recorder.count(command, namespace, fields, operation, reply, tookNanos);
         if (!access.awaitsLogin(operation.client())) {
-            Advisory.PROFILER.run(() ->
-                    slow.note(new ProfileEntry(operation, namespace, fields, reply, error, took, clock.wallMillis())));
+            recorder.log(namespace, fields, operation, reply, error, tookNanos);
         }
-    }
-
-    private <R> RawDocument execute(Command<R> command, R request, Operation operation, Operation waiter) {
-        boolean endsTransaction = command.is(CommandTrait.ENDS_TRANSACTION);
-        Runnable stepDownCheck = needsPrimary(command, operation) ? stepDownChecks.get() : () -> {};
-        Supplier<RawDocument> run = () -> scripts.run(waiter, stepDownCheck, () -> command.run(request, operation));
-        try {
-            return waiter.repeatIfRefused(
-                    () -> operation.isRepeatable() || (endsTransaction && !operation.hasProposed()),
-                    command.needs().internal() ? run : () -> Decoding.guarded(operation.memory()::holdDecoded, run));
-        } finally {
-            if (operation.isInTransaction()) {
-                operation.writes().markUnrepeatable();
-            }
-        }
-    }
-
-    private static boolean needsPrimary(Command<?> command, Operation operation) {
-        return operation.isInTransaction()
-                || (WriteConcernGate.writes(command, operation.request())
-                        && !operation.database().equals("local"));
     }
 
     /** Returns the command's collection or database, or an empty string for the cluster. */
@@ -676,71 +519,42 @@ public final class Dispatcher {
         return named ? database + "." + own.string() : database;
     }
 
-    private void checkAllowed(Command<?> command, String database, Client client) {
-        CommandRequirements needs = command.needs();
-        if (needs.internal() && !client.ofCluster()) {
-            throw UNAUTHORIZED.because(
-                    "not authorized on %s to execute command %s: it is reserved for internal cluster use",
-                    database, command.name());
-        }
-        if (needs.adminOnly() && !database.equals("admin")) {
-            throw UNAUTHORIZED.because("%s may only be run against the admin database.", command.name());
-        }
-    }
-
-    private static RawDocument help(Command<?> command) {
-        return new RawBuilder()
-                .put("help", "help for: " + command.name() + " (see docs/reference/commands.md)")
-                .build();
-    }
-
-    private Reply answered(Client client, RawDocument reply, OperationWrites writes) {
-        RawBuilder added = new RawBuilder(ADDED_BYTES);
+    private Reply succeed(RawDocument reply, Client client, OperationWrites writes) {
+        RawBuilder trailer = new RawBuilder(TRAILER_BYTES);
         if (reply.find("ok") == null) {
-            added.put("ok", 1.0);
+            trailer.put("ok", 1.0);
         }
-        return withTime(client, reply, added, writes);
+        gossip.appendTo(trailer, client, writes);
+        return new Reply(reply, trailer.buildShortLived());
     }
 
-    private Reply failed(Client client, OperationWrites writes, CommandException refused) {
-        counters.countError(refused);
+    private Reply fail(CommandException error, Client client, OperationWrites writes) {
+        recorder.counters.countError(error);
         writes.clearTime();
-        BsonDocument reply = refused.toReply();
-        if (OF_STATE.contains(refused.code())) {
-            // Replaces the topologyVersion of a remote process.
-            topologyVersion.ifPresent(version -> reply.put("topologyVersion", version.get()));
+        BsonDocument reply = error.toReply();
+        Supplier<BsonDocument> version = topologyVersion;
+        if (version != null && OF_STATE.contains(error.code())) {
+            reply.put("topologyVersion", version.get()); // Replaces that of a remote process.
         }
-        return withTime(client, RawDocument.of(reply), new RawBuilder(ADDED_BYTES), writes);
+        RawBuilder trailer = new RawBuilder(TRAILER_BYTES);
+        gossip.appendTo(trailer, client, writes);
+        return new Reply(RawDocument.of(reply), trailer.buildShortLived());
     }
 
-    private Reply withTime(Client client, RawDocument reply, RawBuilder added, OperationWrites writes) {
-        Optional<BsonTimestamp> writeTime = writes.time();
-        BsonTimestamp cluster = time.clusterTime();
-        boolean signed = signer.isPresent() && !client.ofCluster();
-
-        if (cluster.getValue() != 0 && (!signed || client.connection().isAuthenticated())) {
-            added.openDocument("$clusterTime").put("clusterTime", cluster);
-            // A router needs both times: it reads snapshots at the applied one.
-            if (client.ofCluster() && writeTime.isPresent()) {
-                added.put(ClusterProtocol.WRITE_TIME, writeTime.get());
-            }
-            if (client.ofCluster() && !writes.effects().isEmpty()) {
-                added.put(ClusterProtocol.EFFECTS, writes.effects().toBson());
-            }
-            added.elements(signed ? signer.orElseThrow().sign(cluster) : UNSIGNED)
-                    .close();
-            BsonTimestamp operation =
-                    client.ofCluster() || writeTime.isEmpty() ? time.operationTime() : writeTime.get();
-            if (operation.getValue() != 0) {
-                added.put("operationTime", operation);
-            }
+    private static CommandException translate(Throwable unexpected, String command) {
+        if (unexpected instanceof StackOverflowError) {
+            // Each kind of nesting has its own limit, but views, joins and stages can multiply them.
+            return ErrorCode.OVERFLOW.because(
+                    "The request is nested too deeply to run. Use fewer levels of expressions, views or joins.");
         }
-        return new Reply(reply, added.buildShortLived());
+        if (unexpected instanceof OutOfMemoryError) {
+            LogEvent.log(LOG.atError(), 20_000_069, "Command {command} ran out of heap", command, unexpected);
+            return ErrorCode.EXCEEDED_MEMORY_LIMIT.because(
+                    "The server ran out of heap during %s. Process less data at once, or give the server a larger heap.",
+                    command);
+        }
+        LogEvent.log(LOG.atError(), 20_000_068, "Command {command} failed unexpectedly", command, unexpected);
+        return INTERNAL_ERROR.because(
+                "%s: %s", unexpected.getClass().getSimpleName(), String.valueOf(unexpected.getMessage()));
     }
-
-    /** A placeholder signature, which drivers echo. */
-    private static final RawDocument UNSIGNED = RawDocument.of(new org.bson.BsonDocument(
-            "signature",
-            new org.bson.BsonDocument("hash", new org.bson.BsonBinary(new byte[20]))
-                    .append("keyId", new org.bson.BsonInt64(0))));
 }

@@ -11,6 +11,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.TypeNames;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.operation.RequestHeader;
 import io.ostraka.core.operation.User;
 import java.util.ArrayList;
 import java.util.BitSet;
@@ -82,7 +83,7 @@ public final class Fields {
             DDL_STEP,
             User.ROLES_FIELD,
             QueryRules.FIELD,
-            "$ostraka");
+            RequestHeader.FIELD);
 
     private static final Set<String> INTERNAL = Set.of(
             "shardVersion",
@@ -99,7 +100,7 @@ public final class Fields {
             INTERNAL.stream().mapToLong(name -> 1L << name.length()).reduce(0, (a, b) -> a | b);
 
     private final String command;
-    private final String database;
+    private String database;
     private final RawDocument body;
     private final Map<String, List<RawDocument>> sequences;
     /** The maximum number of fields in a command. */
@@ -111,7 +112,7 @@ public final class Fields {
     private final List<String> names = new ArrayList<>();
     private final List<RawCursor> elements = new ArrayList<>();
     private final BitSet taken = new BitSet();
-    private final Set<String> takenSequences = new HashSet<>(0);
+    private final List<String> takenSequences = new ArrayList<>();
     private boolean lenient;
     private boolean internal;
     private String collection;
@@ -155,6 +156,13 @@ public final class Fields {
         return new Fields(command + "." + path, database, document, Map.of(), false);
     }
 
+    /** Parses the arguments that every command accepts, which include the {@link #database}. */
+    GenericFields generic() {
+        GenericFields generic = GenericFields.parse(names, elements);
+        database = generic.database();
+        return generic;
+    }
+
     /** Returns the validated collection name in the command's first field. */
     public String collection() {
         if (collection == null) {
@@ -177,8 +185,9 @@ public final class Fields {
         if (bad) {
             throw INVALID_NAMESPACE.because("Invalid namespace specified '%s.%s'", database, name);
         }
-        int length = (database + "." + name).getBytes(java.nio.charset.StandardCharsets.UTF_8).length;
-        if (length > 255) {
+        // A character takes at most three bytes.
+        if (3 * (database.length() + 1 + name.length()) > 255
+                && (database + "." + name).getBytes(java.nio.charset.StandardCharsets.UTF_8).length > 255) {
             throw INVALID_NAMESPACE.because(
                     "Fully qualified namespace is too long. Namespace: %s.%s Max: 255", database, name);
         }
@@ -257,7 +266,7 @@ public final class Fields {
 
     /** Marks a field as read and returns its position, or -1. */
     private int take(String name) {
-        if (!sequences.isEmpty()) {
+        if (sequences.containsKey(name) && !takenSequences.contains(name)) {
             takenSequences.add(name);
         }
         int at = names.indexOf(name);
@@ -272,11 +281,12 @@ public final class Fields {
     }
 
     public Optional<BsonValue> value(String name) {
-        return Optional.ofNullable(raw(name)).map(RawCursor::value);
+        RawCursor cursor = raw(name);
+        return cursor == null ? Optional.empty() : Optional.of(cursor.value());
     }
 
     public BsonValue requiredValue(String name) {
-        return value(name).orElseThrow(() -> missing(name));
+        return required(name, value(name));
     }
 
     public Optional<String> string(String name) {
@@ -285,7 +295,7 @@ public final class Fields {
     }
 
     public String requiredString(String name) {
-        return string(name).orElseThrow(() -> missing(name));
+        return required(name, string(name));
     }
 
     /** A document as it was sent, undecoded. */
@@ -295,7 +305,7 @@ public final class Fields {
     }
 
     public RawDocument requiredDocument(String name) {
-        return document(name).orElseThrow(() -> missing(name));
+        return required(name, document(name));
     }
 
     public Optional<BsonTimestamp> timestamp(String name) {
@@ -421,7 +431,7 @@ public final class Fields {
     }
 
     public List<RawDocument> requiredDocuments(String name) {
-        return documents(name).orElseThrow(() -> missing(name));
+        return required(name, documents(name));
     }
 
     /** An array of any values, decoded. Empty where absent. */
@@ -464,8 +474,11 @@ public final class Fields {
         return cursor;
     }
 
-    private RuntimeException missing(String name) {
-        return IDL_FAILED_TO_PARSE.because("BSON field '%s.%s' is missing but a required field", command, name);
+    private <T> T required(String name, Optional<T> value) {
+        if (value.isEmpty()) {
+            throw IDL_FAILED_TO_PARSE.because("BSON field '%s.%s' is missing but a required field", command, name);
+        }
+        return value.get();
     }
 
     private RuntimeException wrongType(String name, BsonType was, String expected) {

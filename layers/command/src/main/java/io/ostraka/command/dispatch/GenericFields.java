@@ -3,7 +3,6 @@ package io.ostraka.command.dispatch;
 import static io.ostraka.core.error.ErrorCode.API_VERSION_ERROR;
 import static io.ostraka.core.error.ErrorCode.BAD_VALUE;
 import static io.ostraka.core.error.ErrorCode.IDL_FAILED_TO_PARSE;
-import static io.ostraka.core.error.ErrorCode.INCOMPATIBLE_SERVER_VERSION;
 import static io.ostraka.core.error.ErrorCode.INVALID_NAMESPACE;
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.TYPE_MISMATCH;
@@ -13,6 +12,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.TypeNames;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.RequestHeader;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
@@ -21,22 +21,28 @@ import org.bson.BsonTimestamp;
 import org.bson.BsonType;
 import org.bson.BsonValue;
 
-/** The arguments that every command accepts, parsed in one pass. */
+/**
+ * The arguments that every command accepts.
+ *
+ * @param header the unparsed {@link RequestHeader}, or an empty document
+ */
 record GenericFields(
         Operation.Options options,
         long maxTimeMillis,
         Optional<BsonTimestamp> clusterTime,
         Optional<BsonTimestamp> configTime,
-        boolean apiStrict) {
-    /** The internal protocol version in {@code $ostraka.v}. */
-    static final int PROTOCOL = io.ostraka.wire.message.ClusterProtocol.VERSION;
-
+        boolean apiStrict,
+        RawDocument header) {
     String database() {
         return options.database();
     }
 
-    static GenericFields parse(RawDocument body) {
-        return new Reader().read(body);
+    static GenericFields parse(List<String> names, List<RawCursor> elements) {
+        Reader reader = new Reader();
+        for (int i = 0; i < names.size(); i++) {
+            reader.take(names.get(i), elements.get(i));
+        }
+        return reader.finish();
     }
 
     private static final class Reader {
@@ -58,12 +64,9 @@ record GenericFields(
         private boolean apiNamed;
         private boolean apiStrict;
         private boolean apiDeprecationErrors;
+        private RawDocument header = RawDocument.EMPTY;
 
-        GenericFields read(RawDocument body) {
-            RawCursor cursor = body.cursor();
-            while (cursor.next()) {
-                take(cursor);
-            }
+        GenericFields finish() {
             if (database == null) {
                 throw IDL_FAILED_TO_PARSE.because("OP_MSG requests require a $db argument");
             }
@@ -89,11 +92,12 @@ record GenericFields(
                     maxTimeMillis,
                     Optional.ofNullable(clusterTime),
                     Optional.ofNullable(configTime),
-                    apiStrict);
+                    apiStrict,
+                    header);
         }
 
-        private void take(RawCursor field) {
-            switch (field.name()) {
+        private void take(String name, RawCursor field) {
+            switch (name) {
                 case "$db" -> database = checkedDatabase(field);
                 case "lsid" -> lsid = SessionIds.parse(document(field));
                 case "txnNumber" -> txnNumber = OptionalLong.of(number(field));
@@ -115,7 +119,10 @@ record GenericFields(
                 case "apiVersion" -> apiNamed = checkedApiVersion(field);
                 case "apiStrict" -> apiStrict = bool(field);
                 case "apiDeprecationErrors" -> apiDeprecationErrors = bool(field);
-                case "$ostraka" -> checkProtocol(document(field));
+                case RequestHeader.FIELD -> {
+                    header = document(field);
+                    RequestHeader.checkVersion(header);
+                }
                 default -> {}
             }
         }
@@ -201,14 +208,6 @@ record GenericFields(
                 throw wrongType(field, "bool");
             }
             return field.value().asBoolean().getValue();
-        }
-
-        private static void checkProtocol(RawDocument ours) {
-            RawCursor version = ours.find("v");
-            if (version == null || !version.isNumber() || number(version) != PROTOCOL) {
-                throw INCOMPATIBLE_SERVER_VERSION.because(
-                        "This process supports only version %d of the internal cluster protocol", PROTOCOL);
-            }
         }
 
         private static String checkedDatabase(RawCursor field) {

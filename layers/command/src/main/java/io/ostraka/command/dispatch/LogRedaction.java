@@ -1,6 +1,6 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.wire.message.ClusterProtocol;
+import io.ostraka.core.operation.RequestHeader;
 import java.util.Set;
 import java.util.function.BiFunction;
 import java.util.function.UnaryOperator;
@@ -71,9 +71,9 @@ public final class LogRedaction {
             if (name.equals("explain") && value.isDocument()) {
                 return command(value.asDocument(), false);
             }
-            if (name.equals("$ostraka") && value.isDocument()) {
+            if (name.equals(RequestHeader.FIELD) && value.isDocument()) {
                 return map(
-                        value.asDocument(), (key, field) -> key.equals(ClusterProtocol.TENANT) ? values(field) : field);
+                        value.asDocument(), (key, field) -> key.equals(RequestHeader.TENANT) ? values(field) : field);
             }
             // The first field names the collection, the cursor or an index in nsInfo.
             boolean isTarget =

@@ -52,13 +52,18 @@ final class RequestSize {
         }
         for (Map.Entry<String, List<RawDocument>> sequence : message.sequences().entrySet()) {
             total += sequence.getKey().equals(batch)
-                    ? sequence.getValue().stream()
-                            .mapToLong(each -> statement(command, each))
-                            .max()
-                            .orElse(0)
+                    ? largestStatement(command, sequence.getValue())
                     : ParsedSize.of(sequence.getValue());
         }
         return total;
+    }
+
+    private static long largestStatement(String command, List<RawDocument> statements) {
+        long largest = 0;
+        for (RawDocument each : statements) {
+            largest = Math.max(largest, statement(command, each));
+        }
+        return largest;
     }
 
     private static long statement(String command, RawDocument statement) {

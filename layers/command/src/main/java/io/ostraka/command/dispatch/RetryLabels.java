@@ -92,7 +92,7 @@ public final class RetryLabels {
 
     /** Whether a request is an {@code aggregate} that starts with {@code $changeStream}. */
     public static boolean opensChangeStream(RawDocument request) {
-        RawCursor pipeline = "aggregate".equals(request.firstName()) ? request.find("pipeline") : null;
+        RawCursor pipeline = request.startsWith("aggregate") ? request.find("pipeline") : null;
         if (pipeline == null || !pipeline.isArray()) {
             return false;
         }

@@ -119,6 +119,15 @@ public final class SlowOperations {
                         .orElse(0L);
     }
 
+    /** Whether an operation of this duration can reach the log or a profile. */
+    boolean maySelect(long tookNanos) {
+        return tookNanos / 1_000_000 >= thresholdMillis || !isUnprofiled();
+    }
+
+    private boolean isUnprofiled() {
+        return profiled.isEmpty() && standard.level() == 0 && standard.filter().isEmpty();
+    }
+
     void note(ProfileEntry ended) {
         Operation operation = ended.operation();
         // Awaitable and internal commands are slow by design.
@@ -126,7 +135,7 @@ public final class SlowOperations {
         if (command.equals("hello") || command.equals("isMaster") || command.startsWith("_ostraka")) {
             return;
         }
-        boolean unprofiled = profiled.isEmpty() && standard.equals(ProfileSettings.OFF);
+        boolean unprofiled = isUnprofiled();
         ProfileSettings settings = unprofiled ? ProfileSettings.OFF : of(operation.database());
         boolean slow = isSlow(ended, settings);
         if (slow || settings.level() == 2) {

@@ -1,20 +1,16 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
-import io.ostraka.wire.message.ClusterProtocol;
 import java.time.Duration;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.Predicate;
 import java.util.stream.Collectors;
-import org.bson.BsonArray;
-import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
@@ -44,12 +40,11 @@ public final class WriteBlock {
     /** Throws UserWritesBlocked. The operation must be registered, so that a write is either rejected or listed. */
     static void check(QueryRules rules, Command<?> command, Operation operation) {
         if (operation.client().ofCluster()) {
-            if (command.needs().kind() == CommandRequirements.Kind.WRITE || endsByWriting(operation.request())) {
-                RawCursor envelope = operation.request().find("$ostraka");
-                if (envelope != null
-                        && envelope.document().get(ClusterProtocol.ADMITTED_AT) instanceof BsonTimestamp time) {
-                    rules.checkAdmitted(time);
-                }
+            BsonTimestamp admitted = operation.client().header().admittedAt();
+            if (admitted != null
+                    && (command.needs().kind() == CommandRequirements.Kind.WRITE
+                            || endsByWriting(operation.request()))) {
+                rules.checkAdmitted(admitted);
             }
             return;
         }
@@ -107,10 +102,6 @@ public final class WriteBlock {
         if ("mapReduce".equalsIgnoreCase(request.firstName())) {
             return WriteConcernGate.outputStage(request).isPresent();
         }
-        return "aggregate".equals(request.firstName())
-                && request.get("pipeline") instanceof BsonArray pipeline
-                && !pipeline.isEmpty()
-                && pipeline.getLast() instanceof BsonDocument last
-                && (last.containsKey("$out") || last.containsKey("$merge"));
+        return WriteConcernGate.lastOutputStage(request).isPresent();
     }
 }

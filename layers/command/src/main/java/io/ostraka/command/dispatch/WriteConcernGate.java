@@ -51,7 +51,15 @@ public record WriteConcernGate<R>(Command<R> inner, Replication replication) imp
                     .flatMap(MapReduceOutput::parse)
                     .map(output -> new RawBuilder().put("$out", output.target()).build());
         }
-        RawCursor pipeline = "aggregate".equals(request.firstName()) ? request.find("pipeline") : null;
+        Optional<RawDocument> stage = lastOutputStage(request);
+        return stage.isPresent() && new Fields("aggregate", "", request, Map.of()).bool("explain", false)
+                ? Optional.empty()
+                : stage;
+    }
+
+    /** Returns the last stage of an aggregate if that is {@code $out} or {@code $merge}, also if it is only explained. */
+    static Optional<RawDocument> lastOutputStage(RawDocument request) {
+        RawCursor pipeline = request.startsWith("aggregate") ? request.find("pipeline") : null;
         if (pipeline == null || !pipeline.isArray()) {
             return Optional.empty();
         }
@@ -59,16 +67,13 @@ public record WriteConcernGate<R>(Command<R> inner, Replication replication) imp
         for (RawCursor stage = pipeline.document().cursor(); stage.next(); ) {
             last = stage.isDocument() ? stage.document() : RawDocument.EMPTY;
         }
-
-        return Optional.of(last)
-                .filter(stage -> (stage.find("$out") != null || stage.find("$merge") != null)
-                        && !new Fields("aggregate", "", request, Map.of()).bool("explain", false));
+        return last.find("$out") != null || last.find("$merge") != null ? Optional.of(last) : Optional.empty();
     }
 
     @Override
     public RawDocument run(R request, Operation operation) {
-        Optional<RawDocument> concern = operation.options().writeConcern().filter(WriteConcernGate::needsWait);
-        if (concern.isEmpty() || !writes(inner, operation.request())) {
+        Optional<RawDocument> concern = operation.options().writeConcern();
+        if (concern.isEmpty() || !needsWait(concern.get()) || !writes(inner, operation.request())) {
             return inner.run(request, operation);
         }
         Supplier<Optional<BsonDocument>> wait = replication.prepare(inner, concern.get(), operation);

@@ -1,11 +1,8 @@
 package io.ostraka.command.dispatch;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.WriteId;
-import io.ostraka.wire.message.ClusterProtocol;
-import org.bson.BsonBinary;
 import org.jspecify.annotations.NullMarked;
 
 /** Gives each write command its {@link WriteId}. The first server that receives the command chooses it. */
@@ -16,10 +13,9 @@ final class WriteIds {
     private WriteIds() {}
 
     static void assign(Command<?> command, Operation operation, ClusterTimeSource time) {
-        RawCursor envelope =
-                operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
-        if (envelope != null && envelope.document().get(ClusterProtocol.WRITE_ID) instanceof BsonBinary sent) {
-            operation.writes().assignId(WriteId.of(sent.getData()));
+        WriteId sent = operation.client().header().writeId();
+        if (sent != null) {
+            operation.writes().assignId(sent);
             operation.writes().markMultiDocument();
         } else if (command.needs().kind() == CommandRequirements.Kind.WRITE) {
             operation.writes().assignId(create(operation, time));

@@ -99,10 +99,9 @@ class AdmissionTest {
     }
 
     private void run(Operation operation, Consumer<Operation> command) {
-        var _ = admission.run(READ, operation, () -> {
+        try (var _ = admission.enter(READ, operation)) {
             command.accept(operation);
-            return true;
-        });
+        }
     }
 
     private static Operation operation(String json, long timeoutMillis) {

@@ -1,8 +1,10 @@
 package io.ostraka.core.bson;
 
+import io.ostraka.core.thread.RequestLocal;
 import java.util.function.LongConsumer;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Estimates the heap that decoded BSON takes, and announces each large value to a guard before it is decoded. */
 @NullMarked
@@ -15,26 +17,36 @@ public final class Decoding {
     static final long FIELD_BYTES = 88;
     private static final long DOCUMENT_BYTES = 136;
 
-    private static final ScopedValue<LongConsumer> GUARD = ScopedValue.newInstance();
+    private static final RequestLocal<LongConsumer> GUARD = new RequestLocal<>();
 
     private Decoding() {}
 
-    /** Runs work on this thread. The guard receives the heap size of each large value, and may throw. */
+    /**
+     * Sets this thread's guard, which receives the heap size of each large value and may throw. Returns the previous one, which the
+     * caller restores in a finally block.
+     */
+    public static @Nullable LongConsumer swapGuard(@Nullable LongConsumer guard) {
+        return GUARD.swap(guard);
+    }
+
+    /** Runs work on this thread with a guard. */
     public static <T> T guarded(LongConsumer guard, Supplier<T> work) {
-        return ScopedValue.where(GUARD, guard).call(work::get);
+        return GUARD.with(guard, work);
     }
 
     /** Announces values early, or many small ones together. Returns {@code heapBytes}. */
     public static long announce(long heapBytes) {
-        if (heapBytes > LARGE_BYTES && GUARD.isBound()) {
-            GUARD.get().accept(heapBytes);
+        LongConsumer guard = heapBytes > LARGE_BYTES ? GUARD.get() : null;
+        if (guard != null) {
+            guard.accept(heapBytes);
         }
         return heapBytes;
     }
 
     static void before(byte[] bytes, int offset, boolean array) {
-        if (Bytes.getInt(bytes, offset) > LARGE_BYTES && GUARD.isBound()) {
-            GUARD.get().accept(heapBytes(RawDocument.at(bytes, offset), array));
+        LongConsumer guard = Bytes.getInt(bytes, offset) > LARGE_BYTES ? GUARD.get() : null;
+        if (guard != null) {
+            guard.accept(heapBytes(RawDocument.at(bytes, offset), array));
         }
     }
 

@@ -72,9 +72,10 @@ public final class RawBuilder {
     }
 
     private void header(byte type, String name) {
-        reserve(name.length() + 2);
+        int chars = name.length();
+        reserve(chars + 2);
         bytes[length++] = type;
-        for (int i = 0; i < name.length(); i++) {
+        for (int i = 0; i < chars; i++) {
             char c = name.charAt(i);
             if (c >= 0x80) {
                 rest(name.substring(i).getBytes(StandardCharsets.UTF_8));
@@ -107,6 +108,35 @@ public final class RawBuilder {
         System.arraycopy(from.array(), from.valueOffset(), bytes, length, from.valueSize());
         length += from.valueSize();
         return this;
+    }
+
+    /** Copies the value of one element under the name of another. */
+    public RawBuilder value(RawCursor named, RawCursor from) {
+        header(from.typeByte(), named);
+        reserve(from.valueSize());
+        System.arraycopy(from.array(), from.valueOffset(), bytes, length, from.valueSize());
+        length += from.valueSize();
+        return this;
+    }
+
+    /** Opens a document or an array with the name and the type of an element. */
+    public RawBuilder openLike(RawCursor container) {
+        header(container.typeByte(), container);
+        begin();
+        return this;
+    }
+
+    private void header(byte type, RawCursor named) {
+        int size = named.nameLength() + 1;
+        reserve(size + 1);
+        bytes[length++] = type;
+        System.arraycopy(named.array(), named.nameOffset(), bytes, length, size);
+        length += size;
+    }
+
+    /** Removes the elements that were added since {@link #size} had this value. They must all be closed. */
+    public void truncate(int size) {
+        length = size;
     }
 
     /** Copies all elements of a document, in order. */

@@ -83,10 +83,11 @@ public final class RawCursor {
     /** Compares the name without decoding it where it is ASCII. */
     public boolean nameEquals(String name) {
         int length = valueAt - 1 - nameAt;
-        if (name.length() > length) {
+        int chars = name.length();
+        if (chars > length) {
             return false;
         }
-        for (int i = 0; i < name.length(); i++) {
+        for (int i = 0; i < chars; i++) {
             char c = name.charAt(i);
             if (c >= 0x80) {
                 return name.equals(name());
@@ -95,7 +96,7 @@ public final class RawCursor {
                 return false;
             }
         }
-        return length == name.length();
+        return length == chars;
     }
 
     /** Where the name's UTF-8 bytes begin in {@link #array}. */

@@ -150,6 +150,12 @@ public final class RawDocument implements Comparable<RawDocument>, Formattable {
         return cursor.next() ? cursor.name() : null;
     }
 
+    /** Whether the first field has this name. */
+    public boolean startsWith(String name) {
+        RawCursor cursor = cursor();
+        return cursor.next() && cursor.nameEquals(name);
+    }
+
     /** Decodes the whole document. Iteration sees every occurrence of a repeated name, lookup the first. */
     public BsonDocument toBson() {
         Decoding.before(bytes, offset, false);

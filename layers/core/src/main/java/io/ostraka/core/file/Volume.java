@@ -21,6 +21,11 @@ public record Volume(long totalBytes, long usedBytes, long freeBytes) {
         return new Volume(total, total - file.getFreeSpace(), freeBytes(directory));
     }
 
+    /** Returns the size of the volume of an existing directory. */
+    public static long totalBytes(Path directory) {
+        return directory.toFile().getTotalSpace();
+    }
+
     /** Returns the writable space on the volume of an existing directory. */
     public static long freeBytes(Path directory) {
         return directory.toFile().getUsableSpace();

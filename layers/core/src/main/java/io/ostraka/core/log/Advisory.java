@@ -44,7 +44,7 @@ public enum Advisory {
     }
 
     /** A failure can repeat with every request, so the log gets the first, second, fourth and so on. */
-    private void report(Throwable failure) {
+    public void report(Throwable failure) {
         long count = failures.incrementAndGet();
         if (Long.bitCount(count) == 1) {
             LogEvent.log(

@@ -2,7 +2,9 @@ package io.ostraka.core.memory;
 
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.thread.RequestLocal;
 import java.util.function.BooleanSupplier;
+import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -27,7 +29,7 @@ public final class MemoryAccount implements AutoCloseable {
     public static final long STEP_BYTES = COPIES * EXEMPT_BYTES;
 
     private static final MemoryUse[] USES = MemoryUse.values();
-    private static final ScopedValue<MemoryAccount> CURRENT = ScopedValue.newInstance();
+    private static final RequestLocal<MemoryAccount> CURRENT = new RequestLocal<>();
     private static final MemoryAccount UNCHARGED = closedAccount();
 
     /** The state to which an abandoned attempt returns. */
@@ -69,12 +71,22 @@ public final class MemoryAccount implements AutoCloseable {
 
     /** Returns the account of this thread's request. Outside a request it charges nothing. */
     public static MemoryAccount current() {
-        return CURRENT.orElse(UNCHARGED);
+        MemoryAccount bound = CURRENT.get();
+        return bound == null ? UNCHARGED : bound;
     }
 
     /** Runs work with this account as {@link #current}. */
-    public <T, X extends Throwable> T call(ScopedValue.CallableOp<T, X> work) throws X {
-        return ScopedValue.where(CURRENT, this).call(work);
+    public <T> T call(Supplier<T> work) {
+        return CURRENT.with(this, work);
+    }
+
+    /** Makes this the {@link #current} account of a thread that runs no other request, until {@link #unbind}. */
+    public void bind() {
+        var _ = CURRENT.swap(this);
+    }
+
+    public static void unbind() {
+        var _ = CURRENT.swap(null);
     }
 
     public MemoryPool pool() {
@@ -355,8 +367,10 @@ public final class MemoryAccount implements AutoCloseable {
     @Override
     public synchronized void close() {
         closed = true;
-        for (MemoryUse use : USES) {
-            var _ = record(use, 0);
+        for (int use = 0; use < held.length; use++) {
+            if (held[use] != 0) {
+                var _ = record(USES[use], 0);
+            }
         }
         if (grant.bytes() > 0) {
             pool.shrink(grant, 0);

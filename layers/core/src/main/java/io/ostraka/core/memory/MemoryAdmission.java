@@ -8,6 +8,7 @@ import java.util.concurrent.CompletableFuture;
 import java.util.function.BooleanSupplier;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Takes one request through the pool's queue, which is the only place where it waits for memory: before its message is read,
@@ -85,31 +86,59 @@ public final class MemoryAdmission {
      * @param repeatable whether the attempt has had no effect so far; otherwise it grows under the urgent ceiling
      */
     public <T> T repeating(BooleanSupplier repeatable, Clock clock, Waiter waiter, Supplier<T> attempt) {
-        if (!account.isCharged()) {
-            return attempt.get();
-        }
-        MemoryAccount.Savepoint start = account.savepoint();
-        BooleanSupplier enclosing = account.repeatableWhile(repeatable);
-        try {
-            for (long size = 0; ; ) {
+        try (Attempts attempts = attempts(repeatable)) {
+            while (true) {
                 try {
                     return attempt.get();
                 } catch (CommandException error) {
-                    MemoryAccount.Refusal refusal =
-                            error.isOverload() && repeatable.getAsBoolean() ? account.takeRefusal() : null;
-                    if (refusal == null || !account.ceiling().queues()) {
-                        throw error;
-                    }
-                    account.rollBack(start);
-                    // Doubling bounds the attempts of an operator that grows in small steps.
-                    size = Math.max(
-                            refusal.bytes(), Math.min(2 * size, account.pool().capacity()));
-                    await(refusal.use(), size, clock, waiter);
-                    account.admitted(size);
+                    attempts.awaitNext(error, clock, waiter);
                 }
             }
-        } finally {
-            var _ = account.repeatableWhile(enclosing);
+        }
+    }
+
+    /** Starts the loop of {@link #repeating}, for a caller that runs the attempts itself and closes the result. */
+    public Attempts attempts(BooleanSupplier repeatable) {
+        return new Attempts(repeatable);
+    }
+
+    /** The attempts of one piece of work. */
+    public final class Attempts implements AutoCloseable {
+        private final BooleanSupplier repeatable;
+
+        // Both are null for work that is not charged.
+        private final MemoryAccount.@Nullable Savepoint start;
+        private final @Nullable BooleanSupplier enclosing;
+
+        private long size;
+
+        private Attempts(BooleanSupplier repeatable) {
+            this.repeatable = repeatable;
+            start = account.isCharged() ? account.savepoint() : null;
+            enclosing = start == null ? null : account.repeatableWhile(repeatable);
+        }
+
+        /** Waits for the memory that the last attempt was refused. Throws its error if it failed otherwise or cannot be repeated. */
+        public void awaitNext(CommandException error, Clock clock, Waiter waiter) {
+            if (start == null || !error.isOverload() || !repeatable.getAsBoolean()) {
+                throw error;
+            }
+            MemoryAccount.Refusal refusal = account.takeRefusal();
+            if (refusal == null || !account.ceiling().queues()) {
+                throw error;
+            }
+            account.rollBack(start);
+            // Doubling bounds the attempts of an operator that grows in small steps.
+            size = Math.max(refusal.bytes(), Math.min(2 * size, account.pool().capacity()));
+            await(refusal.use(), size, clock, waiter);
+            account.admitted(size);
+        }
+
+        @Override
+        public void close() {
+            if (enclosing != null) {
+                var _ = account.repeatableWhile(enclosing);
+            }
         }
     }
 

@@ -124,9 +124,7 @@ public final class ParsedSize {
     }
 
     private static boolean isOneOf(RawCursor operator, List<String> names) {
-        return (operator.isArray() || operator.isDocument())
-                && isOperator(operator)
-                && names.stream().anyMatch(operator::nameEquals);
+        return (operator.isArray() || operator.isDocument()) && isOperator(operator) && names.contains(operator.name());
     }
 
     private static boolean isOperator(RawCursor field) {

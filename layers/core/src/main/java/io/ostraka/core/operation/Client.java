@@ -12,6 +12,7 @@ import org.bson.BsonValue;
  *
  * @param metadata the {@code client} document of its handshake, or of the client for which a cluster member sends a request
  * @param ofCluster whether it authenticated as a member of this cluster
+ * @param header what such a member has sent with the current request
  */
 public record Client(
         long connectionId,
@@ -20,7 +21,8 @@ public record Client(
         User user,
         boolean ofCluster,
         Connection connection,
-        Permit permit) {
+        Permit permit,
+        RequestHeader header) {
     public static final Client INTERNAL = new Client(0, "internal", Optional.empty(), User.CLUSTER, true);
 
     public Client(
@@ -30,7 +32,7 @@ public record Client(
             User user,
             boolean ofCluster,
             Connection connection) {
-        this(connectionId, remote, metadata, user, ofCluster, connection, Permit.UNRESTRICTED);
+        this(connectionId, remote, metadata, user, ofCluster, connection, Permit.UNRESTRICTED, RequestHeader.NONE);
     }
 
     /** Creates a client that has no socket. */
@@ -39,7 +41,20 @@ public record Client(
     }
 
     public Client withMetadata(RawDocument other) {
-        return new Client(connectionId, remote, Optional.of(other), user, ofCluster, connection, permit);
+        return new Client(connectionId, remote, Optional.of(other), user, ofCluster, connection, permit, header);
+    }
+
+    /** Returns this cluster member for one request, with the client and the user for which it acts. */
+    public Client sending(RequestHeader sent, Optional<RawDocument> roles) {
+        User acting = user;
+        if (roles.isPresent()) {
+            User named = sent.user() == null || sent.userDatabase() == null
+                    ? User.CLUSTER
+                    : User.CLUSTER.actingFor(sent.user(), sent.userDatabase());
+            acting = named.withAccount(roles.get().compact(), sent.userCreatedAt());
+        }
+        Optional<RawDocument> origin = sent.origin() == null ? metadata : Optional.of(sent.origin());
+        return new Client(connectionId, remote, origin, acting, ofCluster, connection, permit, sent);
     }
 
     /** Returns the connection ID as a 32-bit integer for as long as it fits. */
@@ -80,6 +95,6 @@ public record Client(
 
     /** Returns this client for one authorized request. */
     public Client as(User other, Permit granted) {
-        return new Client(connectionId, remote, metadata, other, ofCluster, connection, granted);
+        return new Client(connectionId, remote, metadata, other, ofCluster, connection, granted, header);
     }
 }

@@ -65,7 +65,7 @@ final class CpuSlots {
         Lease lease = new Lease(job, deadline, holdsLocks);
         enqueue(lease);
         try {
-            for (long nanos = poll(lease); nanos > 0 && kill.reason().isEmpty(); nanos = poll(lease)) {
+            for (long nanos = poll(lease); nanos > 0 && kill.reason() == null; nanos = poll(lease)) {
                 kill.await(lease.woken, clock, nanos);
             }
             if (gapNanos > 0) {

@@ -3,19 +3,23 @@ package io.ostraka.core.operation;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.RunPermits;
-import java.util.Optional;
-import java.util.Set;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.concurrent.CompletableFuture;
-import java.util.concurrent.ConcurrentHashMap;
+import java.util.function.BiConsumer;
+import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The kill signal shared by an operation and its parts. Waits leave no callbacks on it, so long-lived tasks can use
  * it. Thread-safe.
  */
-final class KillSignal {
+@NullMarked
+final class KillSignal implements BiConsumer<CommandException, Throwable> {
     private final CompletableFuture<CommandException> killed;
-    /** Created lazily, because most reads never wait. */
-    private volatile Set<CompletableFuture<Void>> waiting;
+
+    /** The futures that a kill completes. Null until the first is added, because most reads never wait. */
+    private @Nullable List<CompletableFuture<CommandException>> listeners;
 
     KillSignal(CompletableFuture<CommandException> killed) {
         this.killed = killed;
@@ -26,41 +30,59 @@ final class KillSignal {
         killed.complete(reason);
     }
 
-    Optional<CommandException> reason() {
-        return Optional.ofNullable(killed.getNow(null));
+    /** Returns null unless the operation was killed. */
+    @Nullable
+    CommandException reason() {
+        return killed.isDone() ? killed.join() : null;
     }
 
     /** Waits until the future completes, the operation is killed or the timeout elapses. */
     void await(CompletableFuture<?> future, Clock clock, long nanosAtMost) throws InterruptedException {
-        Set<CompletableFuture<Void>> others = waiting();
-        CompletableFuture<Void> woken = new CompletableFuture<>();
-        others.add(woken);
+        CompletableFuture<CommandException> interrupted = new CompletableFuture<>();
+        forwardTo(interrupted);
         RunPermits.beginWait();
         try {
-            // Unlike a callback on the future itself, this one is unlinked when the wait ends.
-            var unused = CompletableFuture.anyOf(future, woken).whenComplete((_, _) -> woken.complete(null));
-            if (!killed.isDone()) {
-                boolean ignored = clock.await(woken, nanosAtMost);
-            }
+            var _ = clock.awaitOwn(CompletableFuture.anyOf(future, interrupted), nanosAtMost);
         } finally {
             RunPermits.endWait();
-            others.remove(woken);
-            woken.complete(null);
+            stopForwarding(interrupted);
+            interrupted.complete(null); // Unlinks anyOf from a future that outlives this wait.
         }
     }
 
-    private Set<CompletableFuture<Void>> waiting() {
-        Set<CompletableFuture<Void>> known = waiting;
-        if (known != null) {
-            return known;
-        }
+    /** Makes a kill complete a future with its reason, until {@link #stopForwarding}. */
+    void forwardTo(CompletableFuture<CommandException> listener) {
+        boolean first;
         synchronized (this) {
-            if (waiting == null) {
-                Set<CompletableFuture<Void>> made = ConcurrentHashMap.newKeySet();
-                CompletableFuture<Void> unused = killed.thenRun(() -> made.forEach(each -> each.complete(null)));
-                waiting = made;
+            first = listeners == null;
+            if (listeners == null) {
+                listeners = new ArrayList<>(1);
             }
-            return waiting;
+            listeners.add(listener);
+        }
+        if (first) {
+            var _ = killed.whenComplete(this);
+        }
+        if (killed.isDone()) {
+            listener.complete(killed.join());
+        }
+    }
+
+    synchronized void stopForwarding(CompletableFuture<CommandException> listener) {
+        if (listeners != null) {
+            listeners.remove(listener);
+        }
+    }
+
+    /** Receives the kill. */
+    @Override
+    public void accept(CommandException reason, Throwable failure) {
+        List<CompletableFuture<CommandException>> current;
+        synchronized (this) {
+            current = listeners == null ? List.of() : List.copyOf(listeners);
+        }
+        for (CompletableFuture<CommandException> listener : current) {
+            listener.complete(reason);
         }
     }
 }

@@ -23,6 +23,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.concurrent.locks.Lock;
 import java.util.function.BooleanSupplier;
+import java.util.function.Consumer;
 import java.util.function.Supplier;
 import org.bson.BsonString;
 import org.bson.BsonValue;
@@ -417,9 +418,10 @@ public final class Operation {
 
     /** Returns the request's comment. A {@code getMore} without one has that of its cursor. */
     public Optional<BsonValue> comment() {
-        return options.comment()
-                .or(() -> examined.cursor()
-                        .map(cursor -> cursor.originatingCommand().get("comment")));
+        if (options.comment().isPresent() || examined.cursor().isEmpty()) {
+            return options.comment();
+        }
+        return Optional.ofNullable(examined.cursor().get().originatingCommand().get("comment"));
     }
 
     /** Whether this read belongs to shard key analysis, so that workload statistics omit it. */
@@ -505,6 +507,34 @@ public final class Operation {
 
     public boolean outlivesClient() {
         return outlivesClient;
+    }
+
+    /** Kills this operation when its sender cancels it, unless it {@linkplain #setOutlivesClient outlives its client}. */
+    public void killWith(CompletableFuture<CommandException> canceled) {
+        var _ = canceled.thenAccept(new Consumer<>() {
+            @Override
+            public void accept(CommandException reason) {
+                if (!outlivesClient) {
+                    kill(reason);
+                }
+            }
+        });
+    }
+
+    /**
+     * Prepares this thread to run the request of another server in this process, as a wait for that server would. A kill of this
+     * operation then completes {@code killed}. Pair it with {@link #endLocalCall} in a finally block.
+     */
+    public void beginLocalCall(CompletableFuture<CommandException> killed) {
+        slice.release();
+        mark.forwardTo(killed);
+        RunPermits.beginWait();
+    }
+
+    public void endLocalCall(CompletableFuture<CommandException> killed) {
+        RunPermits.endWait();
+        mark.stopForwarding(killed);
+        slice.restart();
     }
 
     /** Makes the next {@link #checkAlive} throw {@code reason}. The first reason is kept. */
@@ -635,9 +665,9 @@ public final class Operation {
 
     /** Throws if the operation was killed or timed out. Never waits, and any thread may call it. */
     public void checkNotCanceled() {
-        Optional<CommandException> reason = mark.reason();
-        if (reason.isPresent()) {
-            throw reason.get();
+        CommandException reason = mark.reason();
+        if (reason != null) {
+            throw reason;
         }
         if (deadline.hasPassed()) {
             throw MAX_TIME_MS_EXPIRED.because("operation exceeded time limit");
@@ -651,7 +681,7 @@ public final class Operation {
 
     /** Whether the operation was killed or has missed its deadline. That of a {@code getMore} only ends its wait for data. */
     boolean isAbandoned() {
-        return mark.reason().isPresent() || (deadline.hasPassed() && !command.equals("getMore"));
+        return mark.reason() != null || (deadline.hasPassed() && !command.equals("getMore"));
     }
 
     /** Runs the part of a write that holds document or key locks. It gets a core first, because other writes may wait for it. */

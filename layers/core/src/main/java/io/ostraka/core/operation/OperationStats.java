@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.log.Advisory;
 import io.ostraka.core.time.Clock;
 import java.util.ArrayList;
+import java.util.Iterator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.LongAdder;
@@ -80,13 +81,20 @@ public final class OperationStats {
 
     /** Returns the {@code queryShapeHash} to report. */
     public Optional<String> shapeHash() {
-        return Advisory.STATISTICS.get(() -> shape.flatMap(RequestShape::reportedHash), Optional.empty());
+        try {
+            return shape.isPresent() ? shape.get().reportedHash() : Optional.empty();
+        } catch (RuntimeException | StackOverflowError | OutOfMemoryError failure) {
+            Advisory.STATISTICS.report(failure);
+            return Optional.empty();
+        }
     }
 
     /** Returns the hash of the shape of a request that query settings do not apply to, such as a write. */
     public Optional<String> writeShapeHash() {
-        return Advisory.STATISTICS.get(
-                () -> shape.filter(each -> !each.hasSettings()).map(RequestShape::hash), Optional.empty());
+        RequestShape request = shape.orElse(null);
+        return request == null || request.hasSettings()
+                ? Optional.empty()
+                : Advisory.STATISTICS.get(() -> Optional.of(request.hash()), Optional.empty());
     }
 
     public void continues(Cursor continued) {
@@ -118,13 +126,14 @@ public final class OperationStats {
 
     /** Adds a plan. Finished plans are reduced to their totals. */
     public synchronized void add(Part part) {
-        running.removeIf(each -> {
+        for (Iterator<Part> parts = running.iterator(); parts.hasNext(); ) {
+            Part each = parts.next();
             if (each.isOver()) {
                 keys += each.keys();
                 documents += each.documents();
+                parts.remove();
             }
-            return each.isOver();
-        });
+        }
         running.add(part);
         if (first.isEmpty()) {
             first = Optional.of(part);
@@ -147,11 +156,19 @@ public final class OperationStats {
     }
 
     public synchronized long keys() {
-        return keys + running.stream().mapToLong(Part::keys).sum();
+        long total = keys;
+        for (Part part : running) {
+            total += part.keys();
+        }
+        return total;
     }
 
     public synchronized long documents() {
-        return documents + running.stream().mapToLong(Part::documents).sum();
+        long total = documents;
+        for (Part part : running) {
+            total += part.documents();
+        }
+        return total;
     }
 
     Waits waits() {

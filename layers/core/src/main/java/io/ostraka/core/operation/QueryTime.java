@@ -1,7 +1,5 @@
 package io.ostraka.core.operation;
 
-import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
@@ -9,7 +7,6 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.stream.Stream;
-import org.bson.BsonInt64;
 import org.bson.BsonTimestamp;
 import org.jspecify.annotations.NullMarked;
 
@@ -22,24 +19,22 @@ public record QueryTime(long nowMillis, BsonTimestamp clusterTime) {
 
     /** Returns the time that a router has sent with a request. */
     public static Optional<QueryTime> sentWith(Operation operation) {
-        RawCursor envelope =
-                operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
-        return envelope != null && envelope.document().get("now") instanceof BsonInt64 now
-                ? Optional.of(new QueryTime(
-                        now.getValue(), envelope.document().get("time").asTimestamp()))
-                : Optional.empty();
-    }
-
-    /** Adds the fields to a request's {@code $ostraka} envelope. */
-    public void putInto(RawBuilder envelope) {
-        envelope.put("now", nowMillis).put("time", clusterTime);
+        return Optional.ofNullable(operation.client().header().queryTime());
     }
 
     /** Whether a command or statement may use either variable. It searches the bytes, so literals count too. */
     public static boolean isNamedIn(RawDocument command, Map<String, List<RawDocument>> sequences) {
-        return !"insert".equals(command.firstName())
-                && (isNamedIn(command)
-                        || sequences.values().stream().flatMap(List::stream).anyMatch(QueryTime::isNamedIn));
+        if ("insert".equals(command.firstName())) {
+            return false;
+        }
+        for (List<RawDocument> sequence : sequences.values()) {
+            for (RawDocument statement : sequence) {
+                if (isNamedIn(statement)) {
+                    return true;
+                }
+            }
+        }
+        return isNamedIn(command);
     }
 
     private static boolean isNamedIn(RawDocument document) {

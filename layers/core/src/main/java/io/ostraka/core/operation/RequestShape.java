@@ -3,23 +3,11 @@ package io.ostraka.core.operation;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import java.io.BufferedWriter;
-import java.io.OutputStream;
-import java.io.OutputStreamWriter;
-import java.nio.charset.StandardCharsets;
-import java.security.DigestOutputStream;
-import java.security.MessageDigest;
-import java.security.NoSuchAlgorithmException;
-import java.util.HexFormat;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
-import org.bson.BsonString;
 import org.bson.BsonType;
-import org.bson.codecs.BsonDocumentCodec;
-import org.bson.codecs.EncoderContext;
-import org.bson.json.JsonWriter;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -37,6 +25,9 @@ public final class RequestShape {
 
     private static final List<String> FILTER_NAMES = List.of("filter", "query", "q");
 
+    /** The length of {@link #text} that is computed only once for each shape. */
+    public static final int SHORT_TEXT_LENGTH = KnownShape.MAX_TEXT_LENGTH;
+
     private static final int MAX_FILTER_TEXT = 10_000;
 
     private enum Reporting {
@@ -49,7 +40,8 @@ public final class RequestShape {
     private final RawDocument request;
     private final RawDocument statement;
     private final Reporting reporting;
-    private volatile @Nullable String hash;
+    private final @Nullable String routedHash;
+    private volatile @Nullable KnownShape known;
 
     private RequestShape(
             String database, RawDocument request, RawDocument statement, Reporting reporting, @Nullable String hash) {
@@ -57,7 +49,7 @@ public final class RequestShape {
         this.request = request;
         this.statement = statement;
         this.reporting = reporting;
-        this.hash = hash;
+        routedHash = hash;
     }
 
     public static RequestShape of(String database, RawDocument request) {
@@ -100,46 +92,51 @@ public final class RequestShape {
 
     /** Returns the value of {@code debugQueryShape}. */
     public BsonDocument document() {
-        RawCursor target = request.cursor();
-        BsonDocument namespace = new BsonDocument("db", new BsonString(database));
-        if (target.next() && !target.isDocument() && !target.isArray()) {
-            namespace.put("coll", target.value());
-        }
-        BsonDocument shape = new BsonDocument("cmdNs", namespace).append("command", new BsonString(command()));
-        shape.putAll(parts());
-        return shape;
+        return known().document();
     }
 
-    private BsonDocument parts() {
-        BsonDocument parts = new BsonDocument();
+    private KnownShape known() {
+        KnownShape found = known;
+        if (found == null) {
+            found = KnownShape.of(key());
+            known = found;
+        }
+        return found;
+    }
+
+    private RawDocument key() {
+        RawBuilder key = new RawBuilder().put("db", database);
+        RawCursor target = request.cursor();
+        if (target.next() && !target.isDocument() && !target.isArray()) {
+            key.element(target);
+        } else {
+            key.put(command(), RawDocument.EMPTY);
+        }
+        ShapeMask mask = new ShapeMask(key);
         for (String field : FIELDS.getOrDefault(command(), FILTER_NAMES)) {
             RawCursor value = statement.find(field);
             if (value != null && !(value.isDocument() && value.document().isEmpty())) {
-                parts.put(hasSettings(request) ? field : "filter", ShapeMask.part(field, value));
+                mask.part(field, value);
             }
         }
-        return parts;
+        return key.buildShortLived();
     }
 
     /** Returns the filter or pipeline for display, followed by the other parts except {@code skip} and {@code limit}. */
     public String text(int maxLength) {
-        return command().equals("insert") ? "" : ShapeText.of(parts(), maxLength);
+        return request.startsWith("insert") ? "" : known().text(maxLength);
     }
 
     /** Returns the shape of a filter for display, such as <code>{a: {$gt: ?}}</code>. */
     public static String filterText(BsonDocument filter) {
-        return ShapeText.of(
-                new BsonDocument("filter", ShapeMask.part("filter", RawCursor.of(filter))), MAX_FILTER_TEXT);
+        RawBuilder masked = new RawBuilder();
+        new ShapeMask(masked).part("filter", RawCursor.of(filter));
+        return ShapeText.of(new BsonDocument("filter", KnownShape.decode(masked.buildValue())), MAX_FILTER_TEXT);
     }
 
     /** Returns 64 hexadecimal digits. */
     public String hash() {
-        String known = hash;
-        if (known == null) {
-            known = digest(document());
-            hash = known;
-        }
-        return known;
+        return routedHash != null ? routedHash : known().hash();
     }
 
     /** Returns the {@code queryShapeHash} of {@code $currentOp} and the slow log, which a router also sends to the shards. */
@@ -161,21 +158,5 @@ public final class RequestShape {
                 && !condition.isDocument()
                 && condition.type() != BsonType.REGULAR_EXPRESSION
                 && !condition.next();
-    }
-
-    private static String digest(BsonDocument shape) {
-        try {
-            MessageDigest digest = MessageDigest.getInstance("SHA-256");
-            // The JSON of long field names may not fit in the heap.
-            JsonWriter json = new JsonWriter(new BufferedWriter(
-                    new OutputStreamWriter(
-                            new DigestOutputStream(OutputStream.nullOutputStream(), digest), StandardCharsets.UTF_8),
-                    256));
-            new BsonDocumentCodec().encode(json, shape, EncoderContext.builder().build());
-            json.flush();
-            return HexFormat.of().withUpperCase().formatHex(digest.digest());
-        } catch (NoSuchAlgorithmException e) {
-            throw new IllegalStateException("Every JDK has SHA-256", e);
-        }
     }
 }

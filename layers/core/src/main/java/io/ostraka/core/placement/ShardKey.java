@@ -399,7 +399,12 @@ public final class ShardKey {
 
     /** Whether documents of one {@code _id} have one key. */
     public boolean isOfId() {
-        return fields.stream().allMatch(field -> field.path().getFirst().equals("_id"));
+        for (ShardKeyField field : fields) {
+            if (!field.path().getFirst().equals("_id")) {
+                return false;
+            }
+        }
+        return true;
     }
 
     /** Whether an index of this pattern begins with the key: same fields, order and kinds. */

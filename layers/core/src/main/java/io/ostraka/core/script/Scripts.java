@@ -1,8 +1,8 @@
 package io.ostraka.core.script;
 
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.thread.RequestLocal;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -16,14 +16,11 @@ public final class Scripts {
     /** For a process that runs no scripts. */
     public static final Scripts DISABLED = new Scripts(null);
 
-    /** The field in {@code $ostraka} with which a router that runs no scripts forbids them on a member. */
-    public static final String FORBIDDEN_BY_ROUTER = "noScripts";
-
     // MongoDB's codes without a script engine.
     private static final int WHERE_DISABLED = 6108304;
     private static final int EXPRESSION_DISABLED = 31264;
 
-    private static final ScopedValue<Access> CURRENT = ScopedValue.newInstance();
+    private static final RequestLocal<Access> CURRENT = new RequestLocal<>();
 
     /** Creates the sandbox of a request, which must be cheap. */
     @FunctionalInterface
@@ -56,9 +53,23 @@ public final class Scripts {
         return sandboxes != null;
     }
 
-    /** Runs one attempt of a request. Its scripts end when the operation does, or when {@code check} throws. */
-    public <T> T run(Operation operation, Runnable check, Supplier<T> work) {
-        return ScopedValue.where(CURRENT, new Request(operation, check)).call(work::get);
+    /** Gives the current thread a sandbox for one attempt of a request. Its scripts end when the operation does, or when {@code check} throws. */
+    public Scope open(Operation operation, Runnable check) {
+        return new Scope(CURRENT.swap(new Request(operation, check)));
+    }
+
+    /** Closing it takes the sandbox from the thread. */
+    public static final class Scope implements AutoCloseable {
+        private final @Nullable Access enclosing;
+
+        private Scope(@Nullable Access enclosing) {
+            this.enclosing = enclosing;
+        }
+
+        @Override
+        public void close() {
+            var _ = CURRENT.swap(enclosing);
+        }
     }
 
     /** Runs work that fails if it parses or runs a script. {@code place} completes "cannot be used inside". */
@@ -71,29 +82,29 @@ public final class Scripts {
         Access forbidden = operator -> {
             throw ErrorCode.location(code, "%s cannot be used inside %s.", operator, place);
         };
-        return ScopedValue.where(CURRENT, forbidden).call(work::get);
+        return CURRENT.with(forbidden, work);
     }
 
     /** Parses a definition that is stored and not run. Its scripts may be disabled. */
     public static <T> T parseForStorage(Supplier<T> parse) {
-        return CURRENT.isBound() && CURRENT.get() instanceof Request request
-                ? ScopedValue.where(CURRENT, new Storage(request)).call(parse::get)
-                : parse.get();
+        return CURRENT.get() instanceof Request request ? CURRENT.with(new Storage(request), parse) : parse.get();
     }
 
     /** Rejects an operator if the running request may not use scripts. Tools and background work may parse it. */
     public static void checkEnabled(String operator) {
-        if (CURRENT.isBound()) {
-            CURRENT.get().check(operator);
+        Access access = CURRENT.get();
+        if (access != null) {
+            access.check(operator);
         }
     }
 
     /** Returns the sandbox of the running request. */
     public static Sandbox sandbox() {
-        if (!CURRENT.isBound()) {
+        Access access = CURRENT.get();
+        if (access == null) {
             throw ErrorCode.QUERY_FEATURE_NOT_ALLOWED.because("JavaScript is not allowed in this context");
         }
-        return CURRENT.get().sandbox("A script");
+        return access.sandbox("A script");
     }
 
     private record Storage(Request request) implements Access {
@@ -123,7 +134,7 @@ public final class Scripts {
             if (sandbox != null) {
                 return sandbox;
             }
-            if (sandboxes == null || isForbiddenByRouter()) {
+            if (sandboxes == null || operation.client().header().forbidsScripts()) {
                 throw ErrorCode.location(
                         operator.equals("$where") ? WHERE_DISABLED : EXPRESSION_DISABLED,
                         "%s uses server-side JavaScript, which --noscripting, security.javascriptEnabled or the file ostraka.noscripting in a data directory has disabled.",
@@ -131,12 +142,6 @@ public final class Scripts {
             }
             sandbox = sandboxes.open(operation, check);
             return sandbox;
-        }
-
-        private boolean isForbiddenByRouter() {
-            RawCursor envelope =
-                    operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
-            return envelope != null && envelope.document().find(FORBIDDEN_BY_ROUTER) != null;
         }
     }
 }

@@ -83,7 +83,7 @@ public final class Task {
     public void every(Duration interval, Consumer<Operation> step) {
         firstRetryDelay = interval;
         maxRetryDelay = interval;
-        Trigger next = Trigger.after(interval);
+        Trigger next = Trigger.poll(interval);
         start(next, running -> {
             step.accept(running);
             return next;
@@ -140,7 +140,7 @@ public final class Task {
     private void loop(Trigger first, Step step) {
         Trigger next = first;
         Duration retryDelay = Duration.ZERO;
-        while (!next.equals(Trigger.DONE) && await(next, retryDelay)) {
+        while (!next.isDone() && await(next, retryDelay)) {
             active = true;
             try {
                 next = step.run(operation);
@@ -166,7 +166,9 @@ public final class Task {
             if (trigger.timeout().isPositive()) {
                 CompletableFuture<?> fired =
                         trigger.hasEvent() ? CompletableFuture.anyOf(trigger.event(), woken) : woken;
-                var _ = operation.waitFor(fired, trigger.timeout().toNanos());
+                long nanos = trigger.timeout().toNanos();
+                var _ = operation.waitFor(
+                        fired, trigger.periodic() ? runner.clock().untilNextRound(nanos) : nanos);
             }
             operation.checkAlive();
         } catch (CommandException _) {

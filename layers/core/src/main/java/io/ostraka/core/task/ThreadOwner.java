@@ -27,13 +27,19 @@ public final class ThreadOwner {
 
     /** Runs work for an owner, or for none. The threads that it creates keep that owner. */
     public static <T> T call(@Nullable ThreadOwner owner, Supplier<T> work) {
-        ThreadOwner previous = CURRENT.get();
-        CURRENT.set(owner);
+        ThreadOwner previous = swap(owner);
         try {
             return work.get();
         } finally {
             CURRENT.set(previous);
         }
+    }
+
+    /** Sets the current thread's owner, and returns the previous one. The caller restores that in a finally block. */
+    public static @Nullable ThreadOwner swap(@Nullable ThreadOwner owner) {
+        ThreadOwner previous = CURRENT.get();
+        CURRENT.set(owner);
+        return previous;
     }
 
     /** Runs work without a result, like {@link #call}. */

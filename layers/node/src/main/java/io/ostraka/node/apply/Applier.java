@@ -71,21 +71,31 @@ final class Applier {
         long time = before.time();
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term()) {
-                reporting(entry, failed, () -> proposals.add(ProposalCodec.decode(entry.proposal())));
+                try {
+                    proposals.add(ProposalCodec.decode(entry.proposal()));
+                } catch (RuntimeException e) {
+                    throw failed.report(entry, data.catalog(), e);
+                }
                 long reading = proposals.getLast().reading();
                 time = Long.compareUnsigned(reading, time) > 0 ? reading - 1 : time;
             }
         }
-        lastTime = time + proposals.stream().mapToLong(Proposal::ticks).sum();
-        boolean together = proposals.stream().anyMatch(Proposal::stampsBatch);
+        lastTime = time;
+        boolean together = false;
+        for (Proposal proposal : proposals) {
+            lastTime += proposal.ticks();
+            together |= proposal.stampsBatch();
+        }
         Iterator<Proposal> next = proposals.iterator();
         for (LogEntry entry : entries) {
             if (entry.proposalTerm() == entry.position().term()) {
                 Proposal proposal = next.next();
                 time += proposal.ticks();
-                long own = time;
-                reporting(
-                        entry, failed, () -> apply(proposal, entry.position().term(), own, together ? lastTime : own));
+                try {
+                    apply(proposal, entry.position().term(), time, together ? lastTime : time);
+                } catch (RuntimeException e) {
+                    throw failed.report(entry, data.catalog(), e);
+                }
             }
             times.add(together ? lastTime : time);
         }
@@ -103,14 +113,6 @@ final class Applier {
         MetaRows.putPosition(batch, after);
         stored.redo().append(batch, before.time(), lastTime, entries);
         return after;
-    }
-
-    private void reporting(LogEntry entry, FailedEntries failed, Runnable work) {
-        try {
-            work.run();
-        } catch (RuntimeException e) {
-            throw failed.report(entry, data.catalog(), e);
-        }
     }
 
     private void apply(Proposal proposal, long term, long time, long visibleTime) {

@@ -7,6 +7,7 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.CatalogRemovals;
+import io.ostraka.node.change.Proposal;
 import io.ostraka.node.legacy.ReferencedRecords;
 import io.ostraka.replication.LogEntry;
 import io.ostraka.replication.LogPosition;
@@ -184,7 +185,9 @@ public final class StateMachine implements ReplicatedState {
                     new BatchCheck(snapshot, written).run(applier.proposals(), after, stored.counters());
                 }
             }
-            applier.proposals().forEach(proposal -> statistics.observe(proposal, after.catalog()));
+            for (Proposal proposal : applier.proposals()) {
+                statistics.observe(proposal, after.catalog());
+            }
             return applier.times();
         } catch (RuntimeException | Error e) {
             stopped = true;
@@ -211,7 +214,9 @@ public final class StateMachine implements ReplicatedState {
     private void publish(long sequence) {
         Catalog before = state().catalog();
         boolean catalogChanged = !next.catalog().equals(before);
-        mark.ifPresent(file -> file.advance(next));
+        if (mark.isPresent()) {
+            mark.get().advance(next);
+        }
         applyTimes.record(clock.source().nanos(), next.time(), next.prepared());
         current = new Published(next, sequence);
         clock.applied(new BsonTimestamp(next.time()));

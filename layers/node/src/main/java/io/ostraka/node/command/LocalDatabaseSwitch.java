@@ -79,7 +79,7 @@ record LocalDatabaseSwitch(
 
     @Override
     public RawDocument run(Routed<?> request, Operation operation) {
-        if (!request.command().equals(replicated)) {
+        if (operation.isInTransaction() && !request.command().equals(replicated)) {
             // A write to local would apply immediately and survive an abort.
             operation.refuseInTransaction("The database 'local'");
         }

@@ -3,7 +3,6 @@ package io.ostraka.node.disk;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.BackgroundScheduler;
-import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
@@ -33,6 +32,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 public final class DiskMaintenance implements Task.Step {
     private static final Logger LOG = LoggerFactory.getLogger(DiskMaintenance.class);
+    private static final long ROUND_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(1);
     private static final long PLAN_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(5);
     private static final long ROUND_NANOS = TimeUnit.SECONDS.toNanos(2);
     private static final long TRUNCATION_INTERVAL_NANOS = TimeUnit.SECONDS.toNanos(20);
@@ -91,7 +91,7 @@ public final class DiskMaintenance implements Task.Step {
     /** Rounds start once a second, because the scrubber reads one second's worth of bytes in each. */
     @Override
     public Trigger run(Operation operation) {
-        Deadline nextRound = Deadline.in(clock, 1_000);
+        long nextRound = clock.nanos() + clock.untilNextRound(ROUND_INTERVAL_NANOS);
         try {
             scrubber.step();
             if (!engine.files().isFrozen()) {
@@ -103,7 +103,7 @@ public final class DiskMaintenance implements Task.Step {
         } catch (IOException e) {
             throw new UncheckedIOException(e);
         }
-        return Trigger.after(Duration.ofNanos(nextRound.nanosLeft()));
+        return Trigger.after(Duration.ofNanos(Math.max(0, nextRound - clock.nanos())));
     }
 
     private void restoreBallast() {

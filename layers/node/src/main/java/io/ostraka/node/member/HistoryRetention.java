@@ -64,7 +64,7 @@ public final class HistoryRetention {
 
         this.clusterWindowSeconds = clusterWindowSeconds;
         budget = new HistoryBudget(engine);
-        diskBytes = () -> Volume.of(engine.files().directory()).totalBytes();
+        diskBytes = () -> Volume.totalBytes(engine.files().directory());
     }
 
     /** Sets the source of the orphaned documents that wait for the history. */
@@ -137,6 +137,9 @@ public final class HistoryRetention {
     private long affordableFrom() {
         long allowance =
                 HistoryBudget.allowance(diskBytes.getAsLong(), monitor.status().spareBytes()) / SharedJvm.members();
+        if (snapshots.files().maxStoredBytes() < allowance / 2) {
+            return 0; // The whole store fits, also if it has grown since it was measured.
+        }
         try (Snapshot snapshot = snapshots.open()) {
             return budget.affordableFrom(snapshot, machine.retainedDrops(), orphans.apply(snapshot), allowance);
         }

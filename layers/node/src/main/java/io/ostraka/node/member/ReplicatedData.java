@@ -7,7 +7,7 @@ import io.ostraka.node.apply.StateMachine;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.change.Proposal;
 import io.ostraka.node.change.ProposalCodec;
-import io.ostraka.node.view.Lookup;
+import io.ostraka.node.view.CachedDocuments;
 import io.ostraka.node.view.RemovedHistory;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
@@ -26,11 +26,20 @@ import org.jspecify.annotations.NullMarked;
 
 /** Gives replica set management access to the engine. {@code writer} is available once the replica set has opened. */
 @NullMarked
-record ReplicatedData(StateMachine state, Snapshots snapshots, Supplier<AtomicWrite> writer, HybridClock clock)
+record ReplicatedData(
+        StateMachine state,
+        Snapshots snapshots,
+        Supplier<AtomicWrite> writer,
+        HybridClock clock,
+        CachedDocuments documents)
         implements MemberData {
+    ReplicatedData(StateMachine state, Snapshots snapshots, Supplier<AtomicWrite> writer, HybridClock clock) {
+        this(state, snapshots, writer, clock, new CachedDocuments(snapshots, Catalog.SET_CONFIG));
+    }
+
     @Override
     public Optional<RawDocument> findRaw(BsonValue id) {
-        return Lookup.rawSetDocument(snapshots, id);
+        return documents.find(id);
     }
 
     @Override

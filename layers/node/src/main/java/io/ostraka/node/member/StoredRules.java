@@ -8,16 +8,12 @@ import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.dispatch.WriteBlock;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
-import io.ostraka.core.key.KeyString;
 import io.ostraka.core.operation.Client;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Tenant;
 import io.ostraka.core.placement.Namespace;
-import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.placement.PlacementGuard;
-import io.ostraka.node.view.Lookup;
-import io.ostraka.node.view.Snapshot;
-import io.ostraka.storage.RecordWatch;
+import io.ostraka.node.view.CachedDocuments;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
@@ -39,15 +35,8 @@ public final class StoredRules implements QueryRules {
 
     private record Known(ClusterRules rules, long atNanos) {}
 
-    /** The fence of the write block, which every routed write checks. It is valid until the collection of settings changes. */
-    private record Fence(Optional<BsonTimestamp> time, int ident, RecordWatch watch) {
-        boolean isCurrent(CollectionEntry settings) {
-            return ident == settings.ident() && !watch.hasAnyChanged();
-        }
-    }
-
     private final Member member;
-    private volatile Optional<Fence> fence = Optional.empty();
+    private volatile CachedDocuments settings;
     private volatile Known known;
 
     StoredRules(Member member) {
@@ -81,11 +70,20 @@ public final class StoredRules implements QueryRules {
     }
 
     private Optional<BsonDocument> setting(BsonString id) {
-        try (Snapshot snapshot = member.snapshot()) {
-            return snapshot.find(SETTINGS)
-                    .flatMap(entry -> Lookup.byId(snapshot, entry, KeyString.of(id)))
-                    .map(found -> found.document().toBson());
+        return settings().find(id).map(RawDocument::toBson);
+    }
+
+    /** The member's snapshots do not exist yet when it creates these rules. */
+    private CachedDocuments settings() {
+        CachedDocuments cached = settings;
+        return cached != null ? cached : createSettings();
+    }
+
+    private synchronized CachedDocuments createSettings() {
+        if (settings == null) {
+            settings = new CachedDocuments(member.snapshots(), SETTINGS);
         }
+        return settings;
     }
 
     /**
@@ -146,35 +144,8 @@ public final class StoredRules implements QueryRules {
     }
 
     private Optional<BsonTimestamp> fenceTime() {
-        return member.snapshots()
-                .catalog()
-                .find(SETTINGS)
-                .flatMap(settings -> fence.filter(last -> last.isCurrent(settings))
-                        .orElseGet(() -> readFence(settings))
-                        .time());
-    }
-
-    private synchronized Fence readFence(CollectionEntry settings) {
-        Optional<Fence> former = fence;
-        if (former.filter(last -> last.isCurrent(settings)).isPresent()) {
-            return former.get();
-        }
-        fence = Optional.empty();
-        former.ifPresent(old -> old.watch().close());
-        RecordWatch watch = member.snapshots().watchRecords(settings);
-        try {
-            Fence read = new Fence(
-                    setting(WriteBlock.SHARD_COPY_ID)
-                            .filter(copy -> copy.isTimestamp("fence"))
-                            .map(copy -> copy.getTimestamp("fence")),
-                    settings.ident(),
-                    watch);
-            fence = Optional.of(read);
-            return read;
-        } catch (RuntimeException e) {
-            watch.close();
-            throw e;
-        }
+        RawDocument copy = settings().find(WriteBlock.SHARD_COPY_ID).orElse(RawDocument.EMPTY);
+        return copy.get("fence") instanceof BsonTimestamp time ? Optional.of(time) : Optional.empty();
     }
 
     @Override

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.core.key.RecordId;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.catalog.Catalog;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.catalog.ReadableCollection;
@@ -31,23 +32,13 @@ public final class Lookup {
         };
     }
 
-    /** The same as {@link #byId} where it is a query's plan: it counts as a use of the index. */
-    static Optional<StoredRecord> planned(Snapshot snapshot, ReadableCollection collection, KeyString id) {
+    /** Counts a lookup by {@code _id} that took the place of a query's plan, as that plan would have. */
+    public static void count(Snapshot snapshot, ReadableCollection collection, Optional<StoredRecord> found) {
         snapshot.used(collection.idIndex());
-        Optional<StoredRecord> found = byId(snapshot, collection, id);
-        found.ifPresent(one -> snapshot.sampler(collection).found(one.document()));
-        return found;
-    }
-
-    /** The same as {@link #all} where it is a query's plan. */
-    public static List<StoredRecord> allPlanned(Snapshot snapshot, ReadableCollection collection, KeyString id) {
-        snapshot.used(collection.idIndex());
-        List<StoredRecord> all = all(snapshot, collection, id);
-        for (StoredRecord found : all) {
+        if (found.isPresent()) {
             KeySampler.Reader sampler = snapshot.sampler(collection);
-            sampler.found(sampler.examined(found.document()));
+            sampler.found(sampler.examined(found.get().document()));
         }
-        return all;
     }
 
     /**
@@ -55,11 +46,9 @@ public final class Lookup {
      * That includes a hashed {@code _id} under a collation, which makes strings with different hashes equal.
      */
     public static boolean isUnique(ReadableCollection collection) {
-        return collection
-                .ownership()
-                .map(ownership ->
-                        ownership.key().isOfId() && collection.collation().isSimple())
-                .orElse(true);
+        Ownership ownership = collection.ownership().orElse(null);
+        return ownership == null
+                || (ownership.key().isOfId() && collection.collation().isSimple());
     }
 
     /** All owned documents of an {@code _id}. */
@@ -89,9 +78,8 @@ public final class Lookup {
         try (KeyLookup equal = snapshot.lookup(index)) {
             for (boolean on = equal.first(id.bytes()); on; on = equal.next()) {
                 RecordId record = equal.record();
-                Optional<RawDocument> document =
-                        snapshot.document(collection, record).filter(found -> Snapshot.owns(collection, found));
-                if (document.isPresent()) {
+                Optional<RawDocument> document = snapshot.document(collection, record);
+                if (document.isPresent() && Snapshot.owns(collection, document.get())) {
                     snapshot.found().found(collection.ident(), id, record);
                     return Optional.of(new StoredRecord(record, document.get()));
                 }
@@ -108,10 +96,13 @@ public final class Lookup {
         if (!collection.collation().isSimple()) {
             return Optional.empty();
         }
-        return snapshot.found()
-                .guess(collection.ident(), id)
-                .flatMap(numbered -> snapshot.stored(collection).getIfCheap(numbered.number()))
-                .filter(found -> isOf(found.document(), id) && Snapshot.owns(collection, found.document()));
+        RecordId guess = snapshot.found().guess(collection.ident(), id).orElse(null);
+        StoredRecord found = guess == null
+                ? null
+                : snapshot.stored(collection).getIfCheap(guess.number()).orElse(null);
+        return found != null && isOf(found.document(), id) && Snapshot.owns(collection, found.document())
+                ? Optional.of(found)
+                : Optional.empty();
     }
 
     private static boolean isOf(RawDocument document, KeyString id) {
@@ -127,15 +118,10 @@ public final class Lookup {
 
     /** Returns a document of {@code admin.system.replset}, in which a replica set keeps its own state. */
     public static Optional<BsonDocument> setDocument(Snapshots snapshots, BsonValue id) {
-        return rawSetDocument(snapshots, id).map(RawDocument::toBson);
-    }
-
-    /** Returns a {@link #setDocument} without decoding it. */
-    public static Optional<RawDocument> rawSetDocument(Snapshots snapshots, BsonValue id) {
         try (Snapshot snapshot = snapshots.open()) {
             return snapshot.find(Catalog.SET_CONFIG)
                     .flatMap(entry -> byId(snapshot, entry, KeyString.of(id)))
-                    .map(found -> found.document().compact());
+                    .map(found -> found.document().toBson());
         }
     }
 }

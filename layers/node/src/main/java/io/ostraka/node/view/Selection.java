@@ -10,6 +10,7 @@ import io.ostraka.core.log.Advisory;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.node.catalog.ReadableCollection;
+import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.query.column.ColumnQuery;
 import io.ostraka.query.column.SeriesScan;
 import io.ostraka.query.execute.Execution;
@@ -48,6 +49,7 @@ import java.util.List;
 import java.util.Optional;
 import java.util.Set;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 
 /**
  * A query and the world it runs in: planned and opened on whatever snapshot it is given.
@@ -332,33 +334,54 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
         return Execution.open(scan, source, context);
     }
 
-    /** The first document. By {@code {_id: value}} alone it is looked up as its plan would, without making one. */
+    /** Returns the first document. An equality on {@code _id} needs no planner, even beside other equalities. */
     public Optional<Row> first(Snapshot snapshot, ReadableCollection collection) {
-        Optional<KeyString> id = id(collection);
-        if (id.isPresent()) {
-            context.interruption().began(Work.BY_ID);
-            return Lookup.planned(snapshot, collection, id.get()).map(found -> new Row(found.id(), found.document()));
+        boolean alone = !(query.filter() instanceof Filter.And);
+        KeyString id = alone || mayIgnorePlanner(snapshot, collection) ? id(collection) : null;
+        if (id != null) {
+            Optional<StoredRecord> found = Lookup.byId(snapshot, collection, id);
+            // Another document with this _id may match where the first does not.
+            if (alone || found.isEmpty() || test.test(found.get().document())) {
+                context.interruption().began(alone ? Work.BY_ID : Work.BY_ID_AND_FIELDS);
+                Lookup.count(snapshot, collection, found);
+                return found.isEmpty()
+                        ? Optional.empty()
+                        : Optional.of(new Row(found.get().id(), found.get().document()));
+            }
         }
         try (Execution execution = open(snapshot, collection)) {
             return Optional.ofNullable(execution.next());
         }
     }
 
-    /** What is looked for, where nothing but an {@code _id} is asked for. */
-    private Optional<KeyString> id(ReadableCollection collection) {
-        boolean plain = query.hint().isEmpty() && query.projection().isEmpty() && query.skip() == 0;
-        if (plain
-                && query.filter() instanceof Filter.Field(var path, ValueTest.Compare(var comparison, var value))
-                && comparison == ValueTest.Comparison.EQUAL
-                && path.text().equals("_id")
-                && !collection.indexes().isEmpty()
-                && Lookup.isOneValue(value.getBsonType())
-                && (!value.isString()
-                        || query.collation().isSimple()
-                                && collection.collation().isSimple())) {
-            return Optional.of(KeyString.of(value));
+    private boolean mayIgnorePlanner(Snapshot snapshot, ReadableCollection collection) {
+        return query.sort().isEmpty()
+                && !collection.isTimeSeries()
+                && !snapshot.hasIndexFilters()
+                && context.indexes().of(collection.namespace().toString()).isEmpty();
+    }
+
+    /** Returns the key of the {@code _id} if the filter consists of equalities that include one on it, and otherwise null. */
+    private KeyString id(ReadableCollection collection) {
+        if (query.hint().isPresent()
+                || query.projection().isPresent()
+                || query.skip() > 0
+                || collection.indexes().isEmpty()) {
+            return null;
         }
-        return Optional.empty();
+        BsonValue id = null;
+        for (Filter condition : query.filter() instanceof Filter.And(var all) ? all : List.of(query.filter())) {
+            if (!(condition instanceof Filter.Field(var path, ValueTest.Compare(var comparison, var value)))
+                    || comparison != ValueTest.Comparison.EQUAL) {
+                return null;
+            }
+            id = path.text().equals("_id") ? value : id;
+        }
+        if (id == null || !Lookup.isOneValue(id.getBsonType())) {
+            return null;
+        }
+        boolean simple = query.collation().isSimple() && collection.collation().isSimple();
+        return simple || !id.isString() ? KeyString.of(id) : null;
     }
 
     /** What tells whether a document is owned: with defaults only it itself, as index keys do not tell null from missing. */

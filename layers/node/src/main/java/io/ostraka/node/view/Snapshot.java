@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.placement.Ownership;
 import io.ostraka.node.apply.AppliedState;
 import io.ostraka.node.apply.CommitIndex;
 import io.ostraka.node.apply.MetaRows;
@@ -206,6 +207,11 @@ public final class Snapshot implements AutoCloseable {
         return learned.plans();
     }
 
+    /** Whether an index filter may restrict the plans of some query. */
+    public boolean hasIndexFilters() {
+        return learned.plans().hasFilters();
+    }
+
     /** The cluster time below which the oplog is truncated, or 0. */
     public long oplogFrom() {
         return MetaRows.oplogFrom(store);
@@ -218,10 +224,8 @@ public final class Snapshot implements AutoCloseable {
 
     /** Whether this shard owns a document: always, where the collection's placement is not tracked. */
     public static boolean owns(ReadableCollection collection, RawDocument document) {
-        return collection
-                .ownership()
-                .map(ownership -> ownership.owns(ownership.key().keyOfStored(document)))
-                .orElse(true);
+        Ownership ownership = collection.ownership().orElse(null);
+        return ownership == null || ownership.owns(ownership.key().keyOfStored(document));
     }
 
     @Override

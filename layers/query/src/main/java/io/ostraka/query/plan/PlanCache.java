@@ -176,6 +176,11 @@ public final class PlanCache {
         filters.put(key, filter);
     }
 
+    /** Whether any collection has an index filter. */
+    public synchronized boolean hasFilters() {
+        return !filters.isEmpty();
+    }
+
     /** Lets the queries of a shape use all indexes again, or of no shape those of all. */
     public synchronized void unfilter(int collection, Optional<QueryShape> plain) {
         filters.keySet()

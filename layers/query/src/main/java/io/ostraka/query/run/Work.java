@@ -3,12 +3,13 @@ package io.ostraka.query.run;
 /** A running plan, and what it has done so far. */
 public interface Work {
     /** A document looked for by its {@code _id}, without a plan. */
-    Work BY_ID = new Work() {
-        @Override
-        public String plan() {
-            return "IDHACK";
-        }
+    Work BY_ID = new Lookup("IDHACK");
 
+    /** A document looked for by its {@code _id} and other equalities. The planner would have chosen the same index. */
+    Work BY_ID_AND_FIELDS = new Lookup("IXSCAN { _id: 1 }");
+
+    /** The finished read of one key and one document. */
+    record Lookup(String plan) implements Work {
         @Override
         public boolean sorts() {
             return false;
@@ -28,7 +29,7 @@ public interface Work {
         public boolean isOver() {
             return true;
         }
-    };
+    }
 
     /** The plan in short: how it comes to its records, as {@code IXSCAN { a: 1 }}. */
     String plan();

@@ -43,8 +43,11 @@ final class AppendHandler {
         if (request.getEntriesCount() > 0 && log.contains(positions.getLast())) {
             return confirm(division, request, positions.getLast());
         }
-        if (request.getEntriesList().stream().anyMatch(LogEntryProto::hasConfigurationEntry)) {
-            ElectionTimer.prepareForPromotion(division);
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (entry.hasConfigurationEntry()) {
+                ElectionTimer.prepareForPromotion(division);
+                break;
+            }
         }
         for (LogEntryProto entry : request.getEntriesList()) {
             TermIndex stored = log.getTermIndex(entry.getIndex());
@@ -63,7 +66,9 @@ final class AppendHandler {
         if (request.hasPreviousLog()) {
             positions.add(TermIndex.valueOf(request.getPreviousLog()));
         }
-        request.getEntriesList().forEach(entry -> positions.add(TermIndex.valueOf(entry)));
+        for (LogEntryProto entry : request.getEntriesList()) {
+            positions.add(TermIndex.valueOf(entry));
+        }
         return positions;
     }
 

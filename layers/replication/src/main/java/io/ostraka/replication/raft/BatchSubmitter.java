@@ -50,30 +50,25 @@ final class BatchSubmitter implements Runnable {
             window.await();
             List<ProposalQueue.Pending> batch = new ArrayList<>();
             last = queue.take(batch);
-            batch.removeIf(this::rejectIfTermEnded);
-            if (!batch.isEmpty()) {
-                submit(
-                        batch.getFirst().under().term(),
-                        batch.stream()
-                                .flatMap(pending -> pending.proposals().stream())
-                                .toList(),
-                        batch.stream()
-                                .map(pending -> new Fates.Waiter(
-                                        pending.outcome(), pending.proposals().size()))
-                                .toList(),
-                        batch.stream()
-                                .mapToLong(ProposalQueue.Pending::growthBytes)
-                                .sum());
+            long term = 0;
+            long growthBytes = 0;
+            List<byte[]> proposals = new ArrayList<>();
+            List<Fates.Waiter> waiters = new ArrayList<>();
+            for (ProposalQueue.Pending pending : batch) {
+                if (pending.under().isOver()) {
+                    pending.outcome().complete(new ProposalOutcome.Refused(notPrimary.get()));
+                    continue;
+                }
+                term = waiters.isEmpty() ? pending.under().term() : term;
+                growthBytes += pending.growthBytes();
+                proposals.addAll(pending.proposals());
+                waiters.add(
+                        new Fates.Waiter(pending.outcome(), pending.proposals().size()));
+            }
+            if (!waiters.isEmpty()) {
+                submit(term, proposals, waiters, growthBytes);
             }
         }
-    }
-
-    private boolean rejectIfTermEnded(ProposalQueue.Pending pending) {
-        boolean ended = pending.under().isOver();
-        if (ended) {
-            pending.outcome().complete(new ProposalOutcome.Refused(notPrimary.get()));
-        }
-        return ended;
     }
 
     void submit(long term, List<byte[]> proposals, List<Fates.Waiter> waiters, long growthBytes) {

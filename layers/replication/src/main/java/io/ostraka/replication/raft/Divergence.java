@@ -4,12 +4,13 @@ import io.ostraka.core.file.Durable;
 import java.io.IOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Consumer;
 import java.util.function.LongPredicate;
-import java.util.stream.Stream;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.LogEntryProto;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.protocol.TermIndex;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -90,14 +91,21 @@ public final class Divergence {
         }
         RaftLog log = division.getRaftLog();
         long end = log.getNextIndex();
-        Stream<EntryOrigin> repeated = request.getEntriesList().stream()
-                .takeWhile(entry -> entry.getIndex() < end)
-                .map(EntryOrigin::of);
-        Optional<EntryOrigin> conflict = Stream.concat(EntryOrigin.in(request).stream(), repeated)
-                .filter(origin -> origin.conflictsWith(log))
-                .findFirst();
-        if (conflict.isPresent()) {
-            throw stop("Its " + describe(conflict.get().position()) + " differs from the primary's");
+        List<EntryOrigin> origins = new ArrayList<>();
+        Optional<EntryOrigin> previous = EntryOrigin.in(request);
+        if (previous.isPresent()) {
+            origins.add(previous.get());
+        }
+        for (LogEntryProto entry : request.getEntriesList()) {
+            if (entry.getIndex() >= end) {
+                break;
+            }
+            origins.add(EntryOrigin.of(entry));
+        }
+        for (EntryOrigin origin : origins) {
+            if (origin.conflictsWith(log)) {
+                throw stop("Its " + describe(origin.position()) + " differs from the primary's");
+            }
         }
     }
 

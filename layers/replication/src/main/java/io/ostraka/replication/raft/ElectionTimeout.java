@@ -90,7 +90,11 @@ final class ElectionTimeout {
 
     /** Returns a follower's own timeout, or on the leader the longest of its followers'. */
     long millis() {
-        return followers.values().stream().mapToLong(this::millis).max().orElseGet(() -> effective(fromLeaderMillis));
+        long longest = 0;
+        for (LinkDelay link : followers.values()) {
+            longest = Math.max(longest, millis(link));
+        }
+        return longest > 0 ? longest : effective(fromLeaderMillis);
     }
 
     long millis(LinkDelay link) {

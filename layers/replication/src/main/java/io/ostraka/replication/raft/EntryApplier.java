@@ -8,6 +8,7 @@ import io.ostraka.replication.raft.patch.AppendCompletion;
 import io.ostraka.replication.raft.patch.CacheEviction;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.util.ArrayList;
 import java.util.Collection;
 import java.util.List;
 import java.util.Optional;
@@ -220,9 +221,11 @@ final class EntryApplier extends BaseStateMachine {
         if (applied.incarnation().equals(position.incarnation()) && position.isCoveredBy(applied)) {
             return List.of();
         }
-        return state.apply(RaftEntry.proposals(batch).stream()
-                .map(proposal -> new LogEntry(position, proposalTerm, proposal))
-                .toList());
+        List<LogEntry> entries = new ArrayList<>();
+        for (byte[] proposal : RaftEntry.proposals(batch)) {
+            entries.add(new LogEntry(position, proposalTerm, proposal));
+        }
+        return state.apply(entries);
     }
 
     private void reached(long term) {

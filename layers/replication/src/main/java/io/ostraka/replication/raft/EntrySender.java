@@ -17,8 +17,8 @@ import org.apache.ratis.server.raftlog.RaftLogIOException;
 import org.jspecify.annotations.NullMarked;
 
 /**
- * Pipelines log entries to a follower over one channel. A commit that no entries follow is sent at once, in an empty append. The
- * follower's next index counts acknowledged entries only. Not thread-safe.
+ * Pipelines log entries to a follower over one channel. A commit that no entries follow is sent in an empty append, when
+ * {@link CommitNotices} allows. The follower's next index counts acknowledged entries only. Not thread-safe.
  */
 @NullMarked
 final class EntrySender {
@@ -34,6 +34,7 @@ final class EntrySender {
     private final FollowerInfo follower;
     private final FollowerChannel channel;
     private final RaftContext context;
+    private final CommitNotices notices = new CommitNotices();
     private final Deque<Sent> inFlight = new ArrayDeque<>();
 
     /** Whether the last request was accepted. Until one is, requests go one by one to find where the logs agree. */
@@ -59,6 +60,13 @@ final class EntrySender {
         boolean probing = isIdle() && appender.takeProbe();
         if (!probing && !hasNews(first, announcedCommit)) {
             return Long.MAX_VALUE;
+        }
+        boolean urgent = appender.takeUrgency();
+        if (!probing && matched && first >= appender.getRaftLog().getNextIndex()) {
+            long hold = notices.holdNanos(context.clock().nanos(), urgent);
+            if (hold > 0) {
+                return hold;
+            }
         }
         long delay = matched || isIdle() ? channel.window().delayNanos() : Long.MAX_VALUE;
         if (delay > 0) {
@@ -93,6 +101,7 @@ final class EntrySender {
                     .thenApply(bytes -> acknowledge(first, end, onlyCommit, bytes));
             inFlight.add(new Sent(first, end, end > first && end >= logEnd, reply));
             announcedCommit = commit;
+            notices.sent(context.clock().nanos(), end > first);
             var _ = reply.whenComplete((received, failure) -> {
                 if (!onlyCommit
                         || failure != null

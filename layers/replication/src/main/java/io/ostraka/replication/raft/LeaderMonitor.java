@@ -11,6 +11,7 @@ import java.util.concurrent.locks.LockSupport;
 import java.util.function.LongSupplier;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesReplyProto;
 import org.apache.ratis.proto.RaftProtos.AppendEntriesRequestProto;
+import org.apache.ratis.proto.RaftProtos.RaftRpcRequestProto;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
 import org.apache.ratis.server.raftlog.RaftLog;
@@ -27,7 +28,16 @@ import org.slf4j.LoggerFactory;
 final class LeaderMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(LeaderMonitor.class);
 
-    private record Contact(AppendEntriesRequestProto heartbeat, long nanos) {}
+    private record Contact(RaftRpcRequestProto header, long term, boolean initializing, long nanos) {
+        AppendEntriesRequestProto heartbeat() {
+            return AppendEntriesRequestProto.newBuilder()
+                    .setServerRequest(header)
+                    .setLeaderTerm(term)
+                    .setInitializing(initializing)
+                    .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
+                    .build();
+        }
+    }
 
     private final RaftServer server;
     private final RaftContext context;
@@ -67,12 +77,9 @@ final class LeaderMonitor implements AutoCloseable {
             }
         }
         last.set(new Contact(
-                AppendEntriesRequestProto.newBuilder()
-                        .setServerRequest(request.getServerRequest())
-                        .setLeaderTerm(request.getLeaderTerm())
-                        .setInitializing(request.getInitializing())
-                        .setLeaderCommit(RaftLog.INVALID_LOG_INDEX)
-                        .build(),
+                request.getServerRequest(),
+                request.getLeaderTerm(),
+                request.getInitializing(),
                 context.clock().nanos()));
     }
 
@@ -114,7 +121,10 @@ final class LeaderMonitor implements AutoCloseable {
                 // The store is being replaced, the disk is full, or the member has left the group.
                 LOG.debug("Cannot extend the election timeout", e);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(context.times().electionMin() / 4));
+            // Half a heartbeat interval, so that every other round coincides with the heartbeats.
+            LockSupport.parkNanos(context.clock()
+                    .untilNextRound(
+                            TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat()) / 2));
         }
     }
 
@@ -163,8 +173,7 @@ final class LeaderMonitor implements AutoCloseable {
             Thread.startVirtualThread(() -> {
                 try {
                     if (((MemberRpc) server.getServerRpc())
-                            .isStopped(RaftPeerId.valueOf(
-                                    contact.heartbeat().getServerRequest().getRequestorId()))) {
+                            .isStopped(RaftPeerId.valueOf(contact.header().getRequestorId()))) {
                         last.compareAndSet(contact, null);
                     }
                 } finally {

@@ -1,6 +1,5 @@
 package io.ostraka.replication.raft;
 
-import java.util.Arrays;
 import java.util.concurrent.TimeUnit;
 import org.jspecify.annotations.NullMarked;
 
@@ -30,11 +29,17 @@ final class LinkDelay {
 
     synchronized void add(long nanos) {
         samples[(int) (count++ % SAMPLES)] = nanos;
-        long[] sorted = Arrays.copyOf(samples, (int) Math.min(count, SAMPLES));
-        Arrays.sort(sorted);
-        roundTripNanos = sorted[0];
+        long shortest = Long.MAX_VALUE;
+        long longest = 0;
+        long second = 0;
+        for (int i = 0; i < Math.min(count, SAMPLES); i++) {
+            shortest = Math.min(shortest, samples[i]);
+            second = Math.max(second, Math.min(longest, samples[i]));
+            longest = Math.max(longest, samples[i]);
+        }
+        roundTripNanos = shortest;
         // One late reply was an outage, which must not delay the next failover.
-        peakNanos = sorted[Math.max(0, sorted.length - 2)];
+        peakNanos = count == 1 ? longest : second;
     }
 
     /** Returns the round trip without queueing, or 0 before the first reply. */

@@ -41,6 +41,7 @@ final class PipelinedAppender implements LogAppender {
     private final FollowerInfo follower;
     private final LinkDelay delay = new LinkDelay();
     private final AtomicBoolean probe = new AtomicBoolean(true);
+    private final AtomicBoolean urgent = new AtomicBoolean();
     private final CountDownLatch stopped = new CountDownLatch(1);
     private final Semaphore work = new Semaphore(0);
     private volatile @Nullable FollowerChannel channel;
@@ -150,8 +151,11 @@ final class PipelinedAppender implements LogAppender {
                 current.close();
             }
             long now = context.clock().nanos();
-            wait = Math.max(0, (replied ? interval : RETRY_MILLIS) - TimeUnit.NANOSECONDS.toMillis(now - due));
-            due = now + TimeUnit.MILLISECONDS.toNanos(wait);
+            long period = TimeUnit.MILLISECONDS.toNanos(replied ? interval : RETRY_MILLIS);
+            // The heartbeats of all followers leave at common instants, but never later than a period after the last.
+            long toRound = context.clock().untilNextRound(period);
+            due = Math.max(now, Math.min(due + period, now + (toRound > period ? toRound - period : toRound)));
+            wait = Math.ceilDiv(due - now, 1_000_000);
         } while (pause(wait));
     }
 
@@ -240,6 +244,16 @@ final class PipelinedAppender implements LogAppender {
     public void triggerHeartbeat() {
         probe.set(true);
         notifyLogAppender();
+    }
+
+    /** Ends the wait of a commit notice for the next entry. */
+    void announceCommit() {
+        urgent.set(true);
+        notifyLogAppender();
+    }
+
+    boolean takeUrgency() {
+        return urgent.get() && urgent.getAndSet(false);
     }
 
     boolean hasProbe() {

@@ -125,8 +125,10 @@ record RaftEntry(long term, long origin, long number, int part, int parts, byte[
 
     /** Proposals as the bodies of entries of at most {@code partBytes} each. */
     static List<RaftEntry> of(long term, long origin, long number, List<byte[]> proposals, int partBytes) {
-        int size =
-                4 + proposals.stream().mapToInt(proposal -> 4 + proposal.length).sum();
+        int size = 4;
+        for (byte[] proposal : proposals) {
+            size += 4 + proposal.length;
+        }
         ByteBuffer body = ByteBuffer.allocate(size).putInt(proposals.size());
         for (byte[] proposal : proposals) {
             body.putInt(proposal.length).put(proposal);

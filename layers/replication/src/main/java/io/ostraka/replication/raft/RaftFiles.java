@@ -94,18 +94,21 @@ public final class RaftFiles {
     boolean accepts(List<LogEntryProto> entries, long appliedIndex, long commitIndex) {
         if (!entries.isEmpty()) {
             offeredNanos = clock.nanos();
-            long incoming = entries.stream()
-                    .map(entry -> entry.getStateMachineLogEntry().getLogData())
-                    .filter(data -> data.size() >= RaftEntry.HEADER)
-                    .mapToLong(data -> RaftEntry.extraDiskBytes(data.asReadOnlyByteBuffer()))
-                    .max()
-                    .orElse(0);
+            long incoming = 0;
+            for (LogEntryProto entry : entries) {
+                var data = entry.getStateMachineLogEntry().getLogData();
+                if (data.size() >= RaftEntry.HEADER) {
+                    incoming = Math.max(incoming, RaftEntry.extraDiskBytes(data.asReadOnlyByteBuffer()));
+                }
+            }
             extraBytes = incoming + unappliedBytes(appliedIndex, commitIndex);
         }
         boolean accepted = acceptsEntries();
         if (accepted) {
             extraBytes = 0;
-            entries.forEach(this::recordStored);
+            for (LogEntryProto entry : entries) {
+                recordStored(entry);
+            }
         }
         return accepted;
     }

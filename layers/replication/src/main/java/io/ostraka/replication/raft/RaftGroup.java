@@ -19,11 +19,13 @@ import io.ostraka.replication.ReplicaGroup;
 import io.ostraka.replication.ReplicatedState;
 import io.ostraka.replication.ReplicationLimits;
 import io.ostraka.replication.raft.patch.CacheEviction;
+import io.ostraka.replication.raft.patch.IdleWakeups;
 import io.ostraka.replication.raft.patch.RatisInternals;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
 import java.util.UUID;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
@@ -36,6 +38,7 @@ import org.apache.ratis.conf.RaftProperties;
 import org.apache.ratis.protocol.RaftGroupId;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.util.LifeCycle;
 import org.bson.BsonDocument;
@@ -96,6 +99,7 @@ public final class RaftGroup implements ReplicaGroup {
     private final RaftGroupId groupId;
     private final ProposalQueue queue;
     private final Fates fates = new Fates();
+    private final Set<LogAppender> appenders = ConcurrentHashMap.newKeySet();
     private final GroupEvents events;
     private final Thread submitter;
     private final long origin;
@@ -171,7 +175,7 @@ public final class RaftGroup implements ReplicaGroup {
                 files,
                 gate,
                 stall,
-                ConcurrentHashMap.newKeySet(),
+                appenders,
                 checkpoints,
                 settings.state(),
                 settings.background());
@@ -257,6 +261,7 @@ public final class RaftGroup implements ReplicaGroup {
         try {
             group = new RaftGroup(settings, incarnation, members, reopened);
             group.server.start();
+            IdleWakeups.remove(group.server, group.division());
             group.awaitReplay();
             if (group.failure != null) {
                 throw new IOException(group.failure);
@@ -333,7 +338,7 @@ public final class RaftGroup implements ReplicaGroup {
                     .asOverload());
         }
         synchronized (primary) {
-            if (closed || under.isOver() || !primary.current().equals(Optional.of(under))) {
+            if (closed || under.isOver() || !under.equals(primary.current().orElse(null))) {
                 return refused(refusal());
             }
             queue.add(pending);
@@ -451,6 +456,13 @@ public final class RaftGroup implements ReplicaGroup {
             return server.getDivision(groupId);
         } catch (IOException gone) {
             throw new RaftFailure("replica set " + settings.name() + " is closed", gone);
+        }
+    }
+
+    /** Sends the followers the commit index at once, for a caller that is about to wait until one of them has applied a write. */
+    public void announceCommit() {
+        for (LogAppender appender : appenders) {
+            ((PipelinedAppender) appender).announceCommit();
         }
     }
 

@@ -92,8 +92,8 @@ final class RaftRequestHandler {
 
     /** After members have exchanged addresses, Ratis would count one member's reply for another. */
     private void checkRecipient(RaftRpcRequestProto header) throws IOException {
-        RaftPeerId recipient = RaftPeerId.valueOf(header.getReplyId());
-        if (!recipient.equals(server.getId())) {
+        if (!header.getReplyId().equals(server.getId().toByteString())) {
+            RaftPeerId recipient = RaftPeerId.valueOf(header.getReplyId());
             throw new IOException(RaftMessages.WRONG_RECIPIENT + server.getId() + ", not " + recipient);
         }
     }

@@ -4,14 +4,17 @@ import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.replication.raft.patch.LogEdits;
 import java.io.IOException;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.locks.LockSupport;
 import java.util.function.Supplier;
+import org.apache.ratis.protocol.RaftPeer;
 import org.apache.ratis.protocol.RaftPeerId;
 import org.apache.ratis.server.RaftServer;
+import org.apache.ratis.server.leader.FollowerInfo;
 import org.apache.ratis.server.leader.LogAppender;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.jspecify.annotations.NullMarked;
@@ -26,6 +29,9 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class StallMonitor implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger(StallMonitor.class);
+
+    private static final Comparator<Voter> LONGEST_LOG_FIRST =
+            Comparator.comparingLong(Voter::matchIndex).reversed();
 
     private record Voter(RaftPeerId id, long matchIndex) {}
 
@@ -67,7 +73,9 @@ final class StallMonitor implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.debug("Cannot check the disk of a member that has left its group", e);
             }
-            LockSupport.parkNanos(TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat()));
+            LockSupport.parkNanos(context.clock()
+                    .untilNextRound(
+                            TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat())));
         }
     }
 
@@ -76,7 +84,7 @@ final class StallMonitor implements AutoCloseable {
         long last = log.getNextIndex() - 1;
         StallDetector stall = context.stall();
         stall.sample(last, log.getFlushIndex(), context.gate().currentRequest());
-        List<Voter> followers = followers(self);
+        List<Voter> followers = context.appenders().isEmpty() ? List.of() : followers(self);
         int majority = self.getRaftConf().getCurrentPeers().size() / 2 + 1;
         boolean replaceable = self.getInfo().isLeader() && followers.size() >= majority;
         long majorityIndex = replaceable ? followers.get(majority - 1).matchIndex() : RaftLog.INVALID_LOG_INDEX;
@@ -95,14 +103,17 @@ final class StallMonitor implements AutoCloseable {
 
     /** Returns the voters to which this member replicates, the longest log first. */
     private List<Voter> followers(RaftServer.Division self) {
-        var voters = self.getRaftConf().getCurrentPeers();
-        return context.appenders().stream()
-                .map(LogAppender::getFollower)
-                .filter(follower ->
-                        voters.stream().anyMatch(voter -> voter.getId().equals(follower.getId())))
-                .map(follower -> new Voter(follower.getId(), follower.getMatchIndex()))
-                .sorted(Comparator.comparingLong(Voter::matchIndex).reversed())
-                .toList();
+        List<Voter> voters = new ArrayList<>();
+        for (LogAppender appender : context.appenders()) {
+            FollowerInfo follower = appender.getFollower();
+            for (RaftPeer voter : self.getRaftConf().getCurrentPeers()) {
+                if (voter.getId().equals(follower.getId())) {
+                    voters.add(new Voter(follower.getId(), follower.getMatchIndex()));
+                }
+            }
+        }
+        voters.sort(LONGEST_LOG_FIRST);
+        return voters;
     }
 
     /** The log stops growing too when all writers, or the thread that applies entries, are waiting for the disk. */

@@ -3,11 +3,13 @@ package io.ostraka.router.monitor;
 import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.RequestShape;
+import io.ostraka.core.operation.Tenant;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.stream.Collectors;
 import java.util.stream.IntStream;
@@ -19,7 +21,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 final class QueryCosts {
     private static final int MAX_SHAPES = 500;
-    private static final int MAX_TEXT_LENGTH = 300;
+    private static final int MAX_TEXT_LENGTH = RequestShape.SHORT_TEXT_LENGTH;
     private static final int MAX_NAMESPACES = 10;
     static final long GENERATION_MILLIS = 300_000;
     private static final int SLOTS = 30;
@@ -70,10 +72,10 @@ final class QueryCosts {
                     shape.text(MAX_TEXT_LENGTH),
                     shape.hash());
             record(described, operation.examined().cursor().isPresent() ? 0 : weight, weight, nanos);
-            operation
-                    .examined()
-                    .tenant()
-                    .ifPresent(tenant -> tenants.add(tenant, described, operation.client(), weight * nanos));
+            Optional<Tenant> tenant = operation.examined().tenant();
+            if (tenant.isPresent()) {
+                tenants.add(tenant.get(), described, operation.client(), weight * nanos);
+            }
         }
     }
 

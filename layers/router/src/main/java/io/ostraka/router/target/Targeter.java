@@ -1,5 +1,6 @@
 package io.ostraka.router.target;
 
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.RawValues;
 import io.ostraka.core.error.MessageJson;
@@ -16,6 +17,7 @@ import io.ostraka.query.filter.FilterFolding;
 import io.ostraka.query.filter.FilterPrinter;
 import io.ostraka.query.filter.Interval;
 import io.ostraka.query.filter.Intervals;
+import io.ostraka.query.filter.ValueTest;
 import io.ostraka.query.index.IndexBounds;
 import io.ostraka.query.index.IndexField;
 import io.ostraka.query.index.IndexKeyRange;
@@ -74,6 +76,10 @@ public final class Targeter {
         }
         RoutingTable table = routing.table().get();
         Collation rules = routing.collation(collation);
+        Optional<ShardId> owner = rules.isSimple() ? ownerOfPlainKey(table, original) : Optional.empty();
+        if (owner.isPresent()) {
+            return new Target(Set.of(owner.get()), Optional.empty());
+        }
         Filter filter = ExpressionFilters.forPlanning(ExpressionFilters.foldConstants(original, rules));
         IndexBounds bounds = bounds(table.key(), filter, rules, validTextOnly);
         if (bounds.ranges().isEmpty()) {
@@ -100,6 +106,38 @@ public final class Targeter {
                 && owners.size() == table.shards().size()
                 && !bounds.fields().getFirst().intersect(COLLATABLE).isNone();
         return widened ? everywhere(table, NOT_SIMPLE) : new Target(owners, Optional.empty());
+    }
+
+    /** Spares the commonest filters the index bounds. It takes only values that all layouts and hash versions place in one chunk. */
+    private static Optional<ShardId> ownerOfPlainKey(RoutingTable table, Filter filter) {
+        List<Filter> conditions = filter instanceof Filter.And(var all) ? all : List.of(filter);
+        RawBuilder key = new RawBuilder(64);
+        for (String field : table.key().fields()) {
+            BsonValue value = requiredValue(conditions, field);
+            boolean plain = switch (value.getBsonType()) {
+                case INT32, INT64, OBJECT_ID, DATE_TIME -> true;
+                case STRING, BINARY -> table.key().placesByBytes();
+                default -> false;
+            };
+            if (!plain) {
+                return Optional.empty();
+            }
+            key.put(field, value);
+        }
+        return Optional.of(
+                table.ownerOf(table.key().keyOfFind(key.buildShortLived()).orElseThrow()));
+    }
+
+    /** Returns BSON's null unless one of the conditions is an equality on the field. */
+    private static BsonValue requiredValue(List<Filter> conditions, String field) {
+        for (Filter condition : conditions) {
+            if (condition instanceof Filter.Field(var path, ValueTest.Compare(var comparison, var value))
+                    && comparison == ValueTest.Comparison.EQUAL
+                    && path.text().equals(field)) {
+                return value;
+            }
+        }
+        return BsonNull.VALUE;
     }
 
     private static void addOwners(RoutingTable table, IndexBounds bounds, Set<ShardId> owners) {
@@ -207,6 +245,10 @@ public final class Targeter {
 
     /** The one owner of the key whose every field the filter demands to equal something, if it does. */
     public static Optional<ShardId> ownerByEquality(RoutingTable table, Filter filter) {
+        Optional<ShardId> plain = ownerOfPlainKey(table, filter);
+        if (plain.isPresent()) {
+            return plain;
+        }
         Map<FieldPath, BsonValue> equal = FilterBounds.equalities(filter);
         BsonDocument key = new BsonDocument();
         for (String field : table.key().fields()) {

@@ -48,7 +48,7 @@ final class CatalogCleaner implements Task.Step {
                     .trim(services.clock().wallMillis(), services.catalog().shards(), operation);
             histories.shorten(operation);
         }
-        return Trigger.after(INTERVAL);
+        return Trigger.poll(INTERVAL);
     }
 
     private void removeSilentRouters(Operation operation) {

@@ -47,7 +47,7 @@ final class ConfigAddressPublisher implements Task.Step {
         if (!current.equals(published) && publish(current, operation)) {
             published = current;
         }
-        return Trigger.after(INTERVAL);
+        return Trigger.poll(INTERVAL);
     }
 
     private boolean publish(String current, Operation operation) {

@@ -52,6 +52,11 @@ public record HostRow(
 
     /** Whether an address is one of this host's {@link #memberAddresses}. */
     public boolean holds(String member) {
+        return holds(address, member);
+    }
+
+    /** Whether a member's address is one of the {@link #memberAddresses} of the host at another. */
+    public static boolean holds(String address, String member) {
         int offset = port(member) - port(address);
         return offset > 0 && offset <= MAX_MEMBERS && HostAddresses.host(member).equals(HostAddresses.host(address));
     }

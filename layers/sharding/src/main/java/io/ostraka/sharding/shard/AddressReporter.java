@@ -41,7 +41,7 @@ public final class AddressReporter implements Task.Step {
     public Trigger run(Operation operation) {
         String current = set.connectionString();
         identity.get().filter(_ -> !current.equals(reported)).ifPresent(shard -> report(shard, current, operation));
-        return Trigger.after(INTERVAL);
+        return Trigger.poll(INTERVAL);
     }
 
     private void report(ShardIdentity shard, String current, Operation operation) {

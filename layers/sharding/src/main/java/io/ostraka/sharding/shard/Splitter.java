@@ -228,7 +228,7 @@ public final class Splitter {
 
     public void start() {
         snapshots.catalog().all(CollectionTrait.TRACKED).forEach(entry -> inherited.add(entry.namespace()));
-        task.start(Trigger.after(Duration.ofMillis(limits.lookMillis)), _ -> step());
+        task.start(Trigger.poll(Duration.ofMillis(limits.lookMillis)), _ -> step());
     }
 
     /** A document of so many bytes was written under a key. Called by writers; cheap, never fails, never waits long. */
@@ -300,7 +300,7 @@ public final class Splitter {
             next.ifPresent(this::enqueue);
             throw e;
         }
-        return isEmpty() ? Trigger.after(Duration.ofMillis(limits.lookMillis)) : Trigger.NOW;
+        return isEmpty() ? Trigger.poll(Duration.ofMillis(limits.lookMillis)) : Trigger.NOW;
     }
 
     /** Discards the counters of chunks that were dropped or moved before their first check. */

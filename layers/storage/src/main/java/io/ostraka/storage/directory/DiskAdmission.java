@@ -3,6 +3,7 @@ package io.ostraka.storage.directory;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import java.util.List;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicLong;
 import java.util.function.LongSupplier;
 import org.jspecify.annotations.NullMarked;
@@ -19,6 +20,7 @@ public final class DiskAdmission {
     private final DiskMonitor monitor;
     private final LongSupplier processPendingBytes;
     private final AtomicLong admittedBytes = new AtomicLong();
+    private volatile Threshold threshold = new Threshold(Long.MAX_VALUE, new CompletableFuture<>());
     private volatile Majority majority = new Majority(List.of(), 0);
 
     /**
@@ -28,6 +30,8 @@ public final class DiskAdmission {
      * @param admittedBefore the {@link #admittedBytes} when the primary requested the report
      */
     public record Report(String host, DiskState state, long windowBytes, long admittedBefore) {}
+
+    private record Threshold(long bytes, CompletableFuture<Void> reached) {}
 
     private record Majority(List<Report> secondaries, int needed) {}
 
@@ -44,6 +48,16 @@ public final class DiskAdmission {
     /** Returns the total size of the writes admitted so far. */
     public long admittedBytes() {
         return admittedBytes.get();
+    }
+
+    /** Returns a future that completes once {@link #admittedBytes} has reached a total. It replaces the previous one. */
+    public CompletableFuture<Void> afterAdmitting(long totalBytes) {
+        Threshold next = new Threshold(totalBytes, new CompletableFuture<>());
+        threshold = next;
+        if (admittedBytes.get() >= totalBytes) {
+            next.reached().complete(null);
+        }
+        return next.reached();
     }
 
     /** Sets the reports of the reachable secondaries, of which a majority includes {@code needed}. */
@@ -73,7 +87,11 @@ public final class DiskAdmission {
             throw exceedsWindow("the primary", Math.max(pendingBytes, shared), local.windowBytes());
         }
         checkMajority(required, bytes, pendingBytes);
-        admittedBytes.addAndGet(bytes);
+        long total = admittedBytes.addAndGet(bytes);
+        Threshold awaited = threshold;
+        if (total >= awaited.bytes()) {
+            awaited.reached().complete(null);
+        }
     }
 
     /** A majority that is merely unreachable does not fail the write here. */

@@ -3,6 +3,7 @@ package io.ostraka.wire.auth;
 import static io.ostraka.core.error.ErrorCode.TIME_PROOF_MISMATCH;
 
 import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import java.util.Arrays;
 import org.bson.BsonBinary;
@@ -56,8 +57,9 @@ public final class ClusterTimeSigner {
      * @return false if the time is unsigned, which is normal during a transition to authentication
      */
     public boolean verify(BsonTimestamp time, RawDocument gossip) {
-        if (!(gossip.get("signature") instanceof BsonDocument signature)
-                || !(signature.get("keyId") instanceof BsonInt64 id)) {
+        RawCursor field = gossip.find("signature");
+        RawDocument signature = field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
+        if (!(signature.get("keyId") instanceof BsonInt64 id)) {
             return false;
         }
         if (id.getValue() != keyId) {

@@ -13,28 +13,30 @@ import io.ostraka.core.memory.MemoryUse;
 import io.ostraka.core.operation.ClusterTimeSource;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.OperationStats;
 import io.ostraka.core.operation.QueryTime;
+import io.ostraka.core.operation.RequestHeader;
 import io.ostraka.core.operation.User;
-import io.ostraka.core.script.Scripts;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.transport.FrameBounds;
+import io.ostraka.wire.transport.LocalServer;
 import io.ostraka.wire.transport.ReaderThreads;
 import io.ostraka.wire.transport.Transport;
+import java.io.IOException;
 import java.time.Duration;
 import java.util.Collection;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ForkJoinTask;
 import java.util.concurrent.atomic.AtomicBoolean;
-import java.util.function.Consumer;
 import org.bson.BsonArray;
-import org.bson.BsonBinary;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
 
@@ -44,6 +46,13 @@ import org.bson.BsonValue;
  */
 public final class ClusterClient implements AutoCloseable {
     private static final Set<String> READS = Set.of("find", "aggregate", "getMore", "count", "distinct");
+    /** The commands that end when they are killed, and never close the server that runs them. */
+    private static final Set<String> LOCAL_COMMANDS =
+            Set.of("find", "aggregate", "getMore", "count", "distinct", "insert", "update", "delete", "findAndModify");
+
+    /** Fits the header and the times of most requests. */
+    private static final int ADDED_BYTES = 512;
+
     private static final int MAX_INHERITED_COMMENT_BYTES = 4096;
 
     /** What a client is made of. */
@@ -196,9 +205,7 @@ public final class ClusterClient implements AutoCloseable {
             RawDocument reply = first && started.isPresent()
                     ? started.get().reply()
                     : exchangeOnce(address, database, command, sequences, operation);
-            heard(reply, operation);
-            if (reply.find(ClusterProtocol.NOT_ADMITTED) == null
-                    || parts.clock().nanos() - start >= Timeouts.ADMISSION.nanos()) {
+            if (receive(reply, operation) || parts.clock().nanos() - start >= Timeouts.ADMISSION.nanos()) {
                 charge(address, reply, operation.memory());
                 return reply;
             }
@@ -229,6 +236,13 @@ public final class ClusterClient implements AutoCloseable {
         operation.checkAlive();
         Peer peer = peer(address);
         RawDocument body = body(database, command, sequences, operation);
+        LocalServer local = parts.transport().local(address);
+        if (local != null && peer.isConnected() && mayCallLocally(body, sequences, operation)) {
+            RawDocument reply = callLocally(local, address, body, sequences, operation);
+            if (reply != null) {
+                return reply;
+            }
+        }
         Optional<ExclusiveRequest> exclusive = sendExclusively(peer, body, sequences, operation);
         try {
             return exclusive.isPresent()
@@ -243,65 +257,115 @@ public final class ClusterClient implements AutoCloseable {
         }
     }
 
-    private RawDocument body(
-            String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
-        Optional<QueryTime> queryTime = operation.queryTime().filter(_ -> QueryTime.isNamedIn(command, sequences));
-        return dressed(
-                database,
-                commented(command, operation),
-                operation.deadline(),
-                operation.client().user(),
-                envelope -> {
-                    operation.client().metadata().ifPresent(client -> putOrigin(envelope, client));
-                    operation
-                            .examined()
-                            .shapeHash()
-                            .ifPresent(hash -> envelope.put(ClusterProtocol.SHAPE_HASH, hash)
-                                    .put(ClusterProtocol.OPERATION_ID, operation.id()));
-                    operation
-                            .examined()
-                            .tenant()
-                            .ifPresent(tenant -> envelope.openDocument(ClusterProtocol.TENANT)
-                                    .put(tenant.database(), tenant.value())
-                                    .close());
-                    queryTime.ifPresent(fixed -> fixed.putInto(envelope));
-                    if ("find".equals(command.firstName())) {
-                        operation
-                                .examined()
-                                .writeShapeHash()
-                                .ifPresent(hash -> envelope.put(ClusterProtocol.WRITE_SHAPE_HASH, hash));
-                    }
-                    operation.writes().admittedAt().ifPresent(time -> envelope.put(ClusterProtocol.ADMITTED_AT, time));
-                    operation
-                            .writes()
-                            .id()
-                            .ifPresent(id -> envelope.put(ClusterProtocol.WRITE_ID, new BsonBinary(id.toBytes())));
-                });
-    }
-
-    /** Passes on only the client's application and its route, because every request carries them. */
-    private static void putOrigin(RawBuilder envelope, RawDocument metadata) {
-        envelope.openDocument(ClusterProtocol.CLIENT);
-        for (RawCursor field = metadata.cursor(); field.next(); ) {
-            if (field.nameEquals("application") || field.nameEquals("mongos")) {
-                envelope.element(field);
+    /**
+     * A thread that reads a stalled disk cannot be stopped, so a request with a deadline needs another thread. A large request needs
+     * a connection, which admits it by its size. A view of a large message would keep all of that alive on the member.
+     */
+    private static boolean mayCallLocally(
+            RawDocument body, Map<String, List<RawDocument>> sequences, Operation operation) {
+        if (!operation.deadline().isNever() || !waitsInKernel() || !LOCAL_COMMANDS.contains(body.firstName())) {
+            return false;
+        }
+        long bytes = body.size();
+        for (List<RawDocument> sequence : sequences.values()) {
+            for (RawDocument document : sequence) {
+                bytes += document.size();
+                if (document.array().length > MemoryAccount.EXEMPT_BYTES) {
+                    return false;
+                }
             }
         }
-        envelope.close();
+        return bytes <= MemoryAccount.EXEMPT_BYTES;
+    }
+
+    /** Returns null if the server is closing. */
+    private RawDocument callLocally(
+            LocalServer local,
+            String address,
+            RawDocument body,
+            Map<String, List<RawDocument>> sequences,
+            Operation operation) {
+        CompletableFuture<CommandException> killed = new CompletableFuture<>();
+        RawDocument reply;
+        operation.beginLocalCall(killed);
+        try {
+            reply = local.call(body, sequences, killed);
+        } catch (IOException closed) {
+            throw ErrorCode.HOST_UNREACHABLE.because("the call to %s failed: %s", address, closed.getMessage());
+        } finally {
+            operation.endLocalCall(killed);
+        }
+        if (reply != null && killed.isDone()) {
+            // The caller reports its own kill, as it does when that ends the wait for a remote server.
+            try {
+                operation.checkNotCanceled();
+            } catch (CommandException reason) {
+                discard(address, reply);
+                throw reason;
+            }
+        }
+        return reply;
+    }
+
+    /** Adds to a command what every request between servers carries. */
+    private RawDocument body(
+            String database, RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+        RawBuilder request = new RawBuilder(command.size() + ADDED_BYTES).elements(command);
+        inheritComment(command, operation, request);
+        request.put("$db", database);
+        header(command, sequences, operation).appendTo(request);
+        User user = operation.client().user();
+        if (user.digest().isPresent()) {
+            request.putArray(User.ROLES_FIELD, user.roles());
+        }
+        BsonTimestamp time = parts.time().clusterTime();
+        if (time.getValue() != 0) {
+            request.openDocument("$clusterTime").put("clusterTime", time).close();
+        }
+        BsonTimestamp config = parts.time().configTime();
+        if (config.getValue() != 0 && command.find("$configTime") == null) {
+            request.put("$configTime", config);
+        }
+        Deadline deadline = operation.deadline();
+        if (!deadline.isNever() && command.find("maxTimeMS") == null) {
+            // Rounds up, so that the deadline has passed when the other server reports a timeout.
+            request.put("maxTimeMS", Math.clamp(Math.ceilDiv(deadline.nanosLeft(), 1_000_000), 1, Integer.MAX_VALUE));
+        }
+        FrameBounds.checkFits("The request to another server", request.size());
+        return request.build();
+    }
+
+    private RequestHeader header(RawDocument command, Map<String, List<RawDocument>> sequences, Operation operation) {
+        OperationStats stats = operation.examined();
+        User user = operation.client().user();
+        boolean named = user.digest().isPresent();
+        QueryTime queryTime = operation.queryTime().orElse(null);
+        return new RequestHeader(
+                replicaSet.isEmpty() ? null : replicaSet,
+                replicaSet.isEmpty() ? null : replicaSetId.orElse(null),
+                operation.client().metadata().orElse(null),
+                named ? user.name() : null,
+                named ? user.database() : null,
+                named ? user.createdAt() : 0,
+                stats.shapeHash().orElse(null),
+                operation.id(),
+                command.startsWith("find") ? stats.writeShapeHash().orElse(null) : null,
+                stats.tenant().orElse(null),
+                queryTime != null && QueryTime.isNamedIn(command, sequences) ? queryTime : null,
+                operation.writes().admittedAt().orElse(null),
+                operation.writes().id().orElse(null),
+                forbidsScripts.get());
     }
 
     /** Lets {@code $currentOp} find the reads that an operation causes. Some DDL steps give the comment a meaning of their own. */
-    private static RawDocument commented(RawDocument command, Operation operation) {
-        return operation
-                .comment()
-                .filter(_ -> READS.contains(String.valueOf(command.firstName())) && command.find("comment") == null)
-                .map(comment -> new RawBuilder().put("comment", comment).build())
-                .filter(field -> field.size() <= MAX_INHERITED_COMMENT_BYTES)
-                .map(field -> new RawBuilder(command.size() + field.size())
-                        .elements(command)
-                        .elements(field)
-                        .build())
-                .orElse(command);
+    private static void inheritComment(RawDocument command, Operation operation, RawBuilder request) {
+        BsonValue comment = operation.comment().orElse(null);
+        if (comment != null && READS.contains(String.valueOf(command.firstName())) && command.find("comment") == null) {
+            RawDocument field = new RawBuilder().put("comment", comment).build();
+            if (field.size() <= MAX_INHERITED_COMMENT_BYTES) {
+                request.elements(field);
+            }
+        }
     }
 
     /**
@@ -353,9 +417,7 @@ public final class ClusterClient implements AutoCloseable {
 
     /** Opens a connection for pipelined requests. The caller closes it. */
     public OrderedConnection connectOrdered(String address) {
-        Deadline never = Deadline.never(parts.clock());
-        return new OrderedConnection(
-                peer(address).connectOrdered(), command -> dressed("admin", command, never, User.CLUSTER, _ -> {}));
+        return new OrderedConnection(peer(address).connectOrdered());
     }
 
     /** Closes the cursor of a reply that will not be used. */
@@ -387,52 +449,23 @@ public final class ClusterClient implements AutoCloseable {
         return wasNotSent(failed) && failed.getMessage().endsWith(PeerConnection.NOBODY_LISTENS);
     }
 
-    /** Adds what every request between our processes carries. */
-    private RawDocument dressed(
-            String database, RawDocument command, Deadline deadline, User user, Consumer<RawBuilder> envelope) {
-        RawBuilder all = new RawBuilder(command.size() + 320)
-                .elements(command)
-                .put("$db", database)
-                .openDocument("$ostraka")
-                .put("v", ClusterProtocol.VERSION);
-        envelope.accept(all);
-        if (forbidsScripts.get()) {
-            all.put(Scripts.FORBIDDEN_BY_ROUTER, true);
-        }
-        if (!replicaSet.isEmpty()) {
-            all.put(ClusterProtocol.REPLICA_SET, replicaSet);
-            replicaSetId.ifPresent(id -> all.put(ClusterProtocol.REPLICA_SET_ID, id));
-        }
-        if (user.digest().isPresent()) {
-            if (user.createdAt() != 0) {
-                all.put(User.CREATED_FIELD, new BsonTimestamp(user.createdAt()));
+    /** Takes the times and the effects from a reply, and returns whether the other server has admitted the request. */
+    private boolean receive(RawDocument reply, Operation operation) {
+        RawDocument gossip = RawDocument.EMPTY;
+        BsonTimestamp applied = null;
+        boolean admitted = true;
+        for (RawCursor field = reply.cursor(); field.next(); ) {
+            if (field.nameEquals("$clusterTime") && field.isDocument()) {
+                gossip = field.document();
+            } else if (field.nameEquals("operationTime") && field.value() instanceof BsonTimestamp time) {
+                applied = time;
+            } else if (field.nameEquals(ClusterProtocol.NOT_ADMITTED)) {
+                admitted = false;
             }
-            all.put("user", user.name()).put("db", user.database()).close().putArray(User.ROLES_FIELD, user.roles());
-        } else {
-            all.close();
         }
-        BsonTimestamp time = parts.time().clusterTime();
-        if (time.getValue() != 0) {
-            all.openDocument("$clusterTime").put("clusterTime", time).close();
-        }
-        BsonTimestamp config = parts.time().configTime();
-        if (config.getValue() != 0 && command.find("$configTime") == null) {
-            all.put("$configTime", config);
-        }
-        if (!deadline.isNever() && command.find("maxTimeMS") == null) {
-            // Rounds up, so that the deadline has passed when the other server reports a timeout.
-            all.put("maxTimeMS", Math.clamp(Math.ceilDiv(deadline.nanosLeft(), 1_000_000), 1, Integer.MAX_VALUE));
-        }
-        FrameBounds.checkFits("The request to another server", all.size());
-        return all.build();
-    }
-
-    private void heard(RawDocument reply, Operation operation) {
-        RawCursor field = reply.find("$clusterTime");
-        RawDocument gossip = field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
-        if (reply.get("operationTime") instanceof BsonTimestamp time) {
-            BsonTimestamp written = gossip.get(ClusterProtocol.WRITE_TIME) instanceof BsonTimestamp own ? own : time;
-            parts.time().answered(time, written, operation);
+        if (applied != null) {
+            BsonTimestamp written = gossip.get(ClusterProtocol.WRITE_TIME) instanceof BsonTimestamp own ? own : applied;
+            parts.time().answered(applied, written, operation);
         }
         if (gossip.get(ClusterProtocol.EFFECTS) instanceof BsonArray effects) {
             operation.writes().effects().addAll(effects);
@@ -440,6 +473,7 @@ public final class ClusterClient implements AutoCloseable {
         if (gossip.get("clusterTime") instanceof BsonTimestamp time) {
             parts.time().heard(time, true);
         }
+        return admitted;
     }
 
     private Peer peer(String address) {

@@ -122,7 +122,9 @@ final class ExclusiveConnection {
 
     /** Sends a request. Throws HostUnreachable if the connection breaks. */
     void send(RawDocument body, Map<String, List<RawDocument>> sequences) {
-        try (var _ = transfers.watch(link, beside)) {
+        // A small request fits the empty send buffer, so only a large one can block.
+        boolean small = sequences.isEmpty() && body.size() <= ClusterClient.NON_BLOCKING_SEND_BYTES;
+        try (var _ = small ? null : transfers.watch(link, beside)) {
             waits = true;
             Message message = new Message(++ids, 0, 0, body, sequences);
             if (hasLargeDocuments(sequences)) {

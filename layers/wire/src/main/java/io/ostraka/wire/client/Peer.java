@@ -118,15 +118,23 @@ final class Peer {
      * requests each time they wake, and sharing takes less than waking each client by itself.
      */
     Optional<ExclusiveConnection> takeExclusive() {
-        boolean shares = slots.stream().flatMap(slot -> slot.ifOpen().stream()).anyMatch(PeerConnection::isBusy);
-        if (shares) {
-            return Optional.empty();
+        for (Connector slot : slots) {
+            Optional<PeerConnection> open = slot.ifOpen();
+            if (open.isPresent() && open.get().isBusy()) {
+                return Optional.empty();
+            }
         }
-        Optional<ExclusiveConnection> taken = slots.getFirst().ifOpen().flatMap(exclusive::take);
+        Optional<PeerConnection> shared = slots.getFirst().ifOpen();
+        Optional<ExclusiveConnection> taken = shared.isPresent() ? exclusive.take(shared.get()) : Optional.empty();
         if (taken.isPresent()) {
             waits.waited(0);
         }
         return taken;
+    }
+
+    /** Whether the process has passed the handshake, and its connection has not been dropped since. */
+    boolean isConnected() {
+        return slots.getFirst().ifOpen().isPresent();
     }
 
     /** Kills the cursor of a reply that is being discarded. */

@@ -1,6 +1,7 @@
 package io.ostraka.wire.message;
 
 import io.ostraka.core.bson.Bytes;
+import io.ostraka.core.operation.RequestHeader;
 import io.ostraka.core.time.Ids;
 
 /**
@@ -20,7 +21,7 @@ import io.ostraka.core.time.Ids;
  * </pre>
  *
  * Afterwards requests on the connection run side by side and are answered in any order. Each carries
- * {@code $ostraka: {v: 1}}. Nobody answers
+ * a {@link RequestHeader}. Nobody answers
  *
  * <pre>
  * { _ostrakaCancel: request id }
@@ -41,32 +42,8 @@ public final class ClusterProtocol {
 
     public static final String CANCEL = "_ostrakaCancel";
 
-    /** The field in {@code $ostraka} that names the replica set for which a request is meant. */
+    /** The field in the reply to the first message that names the server's replica set. */
     public static final String REPLICA_SET = "set";
-
-    /** The replica set ID to which a router knows the shard to be bound, beside {@link #REPLICA_SET}. */
-    public static final String REPLICA_SET_ID = "setId";
-
-    /** The envelope field with which a shard rejects a write that a router admitted before a write block. */
-    public static final String ADMITTED_AT = "admitted";
-
-    /** The envelope field with the application and router of the client that caused a request. */
-    public static final String CLIENT = "client";
-
-    /** The envelope field with the {@code queryShapeHash} of the client's query. */
-    public static final String SHAPE_HASH = "shape";
-
-    /** The envelope field of a {@code find} with the shape hash of the write whose document it looks for. */
-    public static final String WRITE_SHAPE_HASH = "writeShape";
-
-    /** The tenant that the client's request names. */
-    public static final String TENANT = "tenant";
-
-    /** The router's ID of the operation, beside {@link #SHAPE_HASH}. A join sends many queries for one operation. */
-    public static final String OPERATION_ID = "opid";
-
-    /** The envelope field with the ID of a command that can write several documents. */
-    public static final String WRITE_ID = "writeId";
 
     /** Precedes a name from {@code --configdb}, which config servers accept whatever their own name is. */
     public static final String CONFIG_SET_PREFIX = "/";
@@ -93,7 +70,7 @@ public final class ClusterProtocol {
     public static final String GREETING = "greeting";
 
     /** The version of what our own processes say to each other; one byte. */
-    public static final int VERSION = 1;
+    public static final int VERSION = RequestHeader.VERSION;
     /** Bytes of a nonce, and of a proof. */
     public static final int NONCE = 32;
 

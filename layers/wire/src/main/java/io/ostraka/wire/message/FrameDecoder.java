@@ -110,7 +110,7 @@ public final class FrameDecoder {
             }
         }
         RawDocument body = null;
-        Map<String, List<RawDocument>> sequences = new HashMap<>();
+        Map<String, List<RawDocument>> sequences = Map.of();
         int at = HEADER + 4;
         while (at < end) {
             byte kind = frame[at++];
@@ -125,6 +125,7 @@ public final class FrameDecoder {
                     throw PROTOCOL_ERROR.because(
                             "Too many document sequences in OP_MSG: the limit is %d", MAX_SEQUENCES);
                 }
+                sequences = new HashMap<>(sequences);
                 at = sequence(frame, at, end, sequences);
             } else {
                 throw PROTOCOL_ERROR.because("Unknown section kind %d", kind);

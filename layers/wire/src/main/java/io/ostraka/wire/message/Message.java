@@ -42,7 +42,7 @@ public record Message(
 
     /** Returns this message with every document sequence but those of these names as an array in the body. */
     public Message withSequencesInBody(Set<String> except) {
-        if (except.containsAll(sequences.keySet())) {
+        if (sequences.isEmpty() || except.containsAll(sequences.keySet())) {
             return this;
         }
         RawBuilder merged = new RawBuilder().elements(body);

@@ -43,8 +43,7 @@ final class ClusterHandshake {
 
     /** Whether a message belongs to the handshake and not to the command table. */
     static boolean concerns(RawDocument body) {
-        String name = body.firstName();
-        return ClusterProtocol.HELLO.equals(name) || ClusterProtocol.PROVE.equals(name);
+        return body.startsWith(ClusterProtocol.HELLO) || body.startsWith(ClusterProtocol.PROVE);
     }
 
     boolean proven() {

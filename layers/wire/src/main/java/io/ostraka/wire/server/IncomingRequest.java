@@ -20,13 +20,14 @@ import java.io.IOException;
 import java.nio.charset.StandardCharsets;
 import java.util.Arrays;
 import java.util.Optional;
+import java.util.function.Predicate;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
 /** Admits one message by its header and reads it. Owns the request's memory account until the reply has been sent. */
 @NullMarked
-final class IncomingRequest implements AutoCloseable {
+final class IncomingRequest implements Predicate<byte[]>, AutoCloseable {
     private static final int OP_CODE_OFFSET = 12;
     private static final int UNCOMPRESSED_SIZE_OFFSET = 20;
 
@@ -56,6 +57,7 @@ final class IncomingRequest implements AutoCloseable {
     private final boolean multiplexed;
     private final MemoryAccount memory;
     private volatile long admittedNanos;
+    private int maxBytes;
     private boolean examined;
     private boolean rejected;
 
@@ -74,7 +76,8 @@ final class IncomingRequest implements AutoCloseable {
     /** Returns the next request, or empty when the other end has closed. */
     Optional<Incoming> read(Link link, int maxBytes) throws IOException {
         link.limitFrames(maxBytes);
-        byte[] frame = link.receive(start -> size(start) <= maxBytes && admit(start));
+        this.maxBytes = maxBytes;
+        byte[] frame = link.receive(this);
         if (frame == null) {
             return Optional.empty();
         }
@@ -102,6 +105,12 @@ final class IncomingRequest implements AutoCloseable {
         }
         // Whether a compressed request expects a reply is unknown, so its connection is closed.
         return Optional.of(new Incoming.Wrong(Bytes.getInt(frame, 4), error, false, isCompressed(frame)));
+    }
+
+    /** Decides from the start of a large frame whether the rest is read. */
+    @Override
+    public boolean test(byte[] start) {
+        return size(start) <= maxBytes && admit(start);
     }
 
     private boolean admit(byte[] start) {

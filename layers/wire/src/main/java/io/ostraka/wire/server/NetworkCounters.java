@@ -41,6 +41,11 @@ public final class NetworkCounters {
         return created.incrementAndGet();
     }
 
+    /** Returns a connection number for requests that arrive without a connection. */
+    long nextNumber() {
+        return created.incrementAndGet();
+    }
+
     void closed() {
         current.decrementAndGet();
     }

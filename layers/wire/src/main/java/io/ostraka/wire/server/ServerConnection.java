@@ -199,8 +199,10 @@ final class ServerConnection {
         try {
             Optional<Incoming> incoming = repeated.isPresent() ? repeated : limits.read(current, link, client);
             repeated = Optional.empty();
-            return incoming.isPresent() && current.memory().call(() -> take(incoming.get()));
+            current.memory().bind();
+            return incoming.isPresent() && take(incoming.get());
         } finally {
+            MemoryAccount.unbind();
             if (current != null) {
                 current.close();
                 current = null;
@@ -244,7 +246,7 @@ final class ServerConnection {
             }
             case Incoming.Msg msg -> {
                 if (client.ofCluster()) {
-                    if (ClusterProtocol.CANCEL.equals(msg.message().body().firstName())) {
+                    if (msg.message().body().startsWith(ClusterProtocol.CANCEL)) {
                         cancel(msg.message().body());
                     } else if (handshake.get().exclusive()) {
                         answerAlone(msg);
@@ -397,16 +399,15 @@ final class ServerConnection {
         boolean vital = ClusterProtocol.RAFT.equals(name) || "ping".equals(name);
         server.startRequest("req" + client.connectionId(), vital, () -> {
             try (request) {
-                boolean unused = request.memory().call(() -> {
-                    answer(msg, killed);
-                    return true;
-                });
+                request.memory().bind();
+                answer(msg, killed);
             } catch (IOException ended) {
                 link.close(); // the other requests' answers cannot be sent either
             } catch (RuntimeException | Error bug) {
                 link.close(); // whoever asked would wait for an answer that never comes
                 throw bug;
             } finally {
+                MemoryAccount.unbind();
                 running.remove(msg.requestId(), killed);
                 atOnce.release();
             }
@@ -461,8 +462,10 @@ final class ServerConnection {
             return;
         }
         byte[] frame = FrameEncoder.encode(id, responseTo, flags, reply);
-        Optional<Compressor> compressor = wanted.filter(_ -> frame.length >= COMPRESSED_FROM);
-        send(compressor.isPresent() ? FrameEncoder.compress(frame, compressor.get()) : frame);
+        send(
+                wanted.isPresent() && frame.length >= COMPRESSED_FROM
+                        ? FrameEncoder.compress(frame, wanted.get())
+                        : frame);
     }
 
     private Reply run(Message message, CompletableFuture<CommandException> killed) throws IOException {
@@ -472,7 +475,7 @@ final class ServerConnection {
         counters.begin();
         try {
             Reply reply = server.handler().run(message, client, killed);
-            String name = message.body().firstName();
+            String name = client.metadata().isEmpty() ? message.body().firstName() : null;
             if (name != null && StreamedHello.NAMES.contains(name)) {
                 introduce(message.body());
             }

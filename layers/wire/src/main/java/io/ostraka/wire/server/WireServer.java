@@ -15,6 +15,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Link;
+import io.ostraka.wire.transport.LocalServer;
 import io.ostraka.wire.transport.ReaderThreads;
 import java.io.IOException;
 import java.time.Duration;
@@ -62,6 +63,8 @@ public final class WireServer implements AutoCloseable {
     private static final int VITAL_THREADS = 8;
 
     private volatile Optional<RawDocument> router = Optional.empty();
+    private volatile Optional<LocalCalls> localCalls = Optional.empty();
+
     private final Parts parts;
     private final NetworkCounters counters;
     private final ConnectionSlots slots;
@@ -105,6 +108,13 @@ public final class WireServer implements AutoCloseable {
         startVital("listener", () -> listen(acceptor, balanced));
     }
 
+    /** Starts to take requests from other servers of this process without a connection. Call it once. */
+    public LocalServer serveLocally() {
+        LocalCalls calls = new LocalCalls(parts.handler(), counters);
+        localCalls = Optional.of(calls);
+        return calls;
+    }
+
     public NetworkCounters counters() {
         return counters;
     }
@@ -131,7 +141,7 @@ public final class WireServer implements AutoCloseable {
     }
 
     boolean requiresAuthentication() {
-        return parts.clusterKey().filter(ClusterKey::isEnforced).isPresent();
+        return parts.clusterKey().isPresent() && parts.clusterKey().get().isEnforced();
     }
 
     SpillSpace spill() {
@@ -339,7 +349,7 @@ public final class WireServer implements AutoCloseable {
     /** Once a second: cursors nobody uses, clients that do not take their answers or end their requests, and requests whose client has gone. */
     private void reap() {
         try {
-            while (!parts.clock().await(closing, TimeUnit.SECONDS.toNanos(1))) {
+            while (!parts.clock().await(closing, parts.clock().untilNextRound(TimeUnit.SECONDS.toNanos(1)))) {
                 parts.cursors().closeIdle();
 
                 long now = parts.clock().nanos();
@@ -398,6 +408,7 @@ public final class WireServer implements AutoCloseable {
             acceptors.forEach(Acceptor::close);
         }
         FileDescriptors.PROCESS.removeServer(descriptors);
+        localCalls.ifPresent(LocalCalls::close);
         endRequests();
         connections.values().forEach(connection -> connection.link().close());
         parts.cursors().close();
@@ -407,6 +418,9 @@ public final class WireServer implements AutoCloseable {
                 .sorted(Comparator.comparingLong(Thread::threadId))
                 .toList()) {
             join(thread, deadline);
+        }
+        while (!localCalls.map(LocalCalls::isIdle).orElse(true) && parts.clock().nanos() - deadline < 0) {
+            parts.clock().pause(LOOK_AGAIN_NANOS);
         }
         if (!threads.isEmpty()) {
             LogEvent.log(

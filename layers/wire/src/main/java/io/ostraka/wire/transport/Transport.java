@@ -13,4 +13,9 @@ public interface Transport {
      * @throws IOException if nobody answers there in time
      */
     Link connect(String address, Duration within) throws IOException;
+
+    /** Returns the server at an address if it can be called without a connection, or else null. */
+    default LocalServer local(String address) {
+        return null;
+    }
 }

@@ -19,7 +19,11 @@ class QueryParserTest {
         });
         Operation report = Operation.ofProcess("shardKeyReport", "d", Deadline.never(Clock.SYSTEM));
 
-        assertThatThrownBy(() -> scripts.run(report, () -> {}, () -> QueryParser.parse("find", find, find)))
+        assertThatThrownBy(() -> {
+                    try (var _ = scripts.open(report, () -> {})) {
+                        QueryParser.parse("find", find, find);
+                    }
+                })
                 .hasMessageContaining("$function cannot be used");
     }
 }

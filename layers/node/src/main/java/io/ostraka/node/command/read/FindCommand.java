@@ -6,6 +6,7 @@ import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.CursorRegistry;
 import io.ostraka.command.cursor.OpenCursor;
 import io.ostraka.command.dispatch.DeclaredCommand;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.request.read.AggregateRequest;
 import io.ostraka.command.request.read.FindRequest;
 import io.ostraka.command.spec.CrudSpecs;
@@ -62,10 +63,13 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
         if (reading.view(operation, namespace).isPresent()) {
             return aggregate.run(AggregateRequest.of(request), request.singleBatch(), operation);
         }
-        Optional<RawDocument> answer =
-                PointRead.of(request).flatMap(point -> byId(point, request, namespace, operation));
-        if (answer.isPresent()) {
-            return answer.get();
+        PointRead point = PointRead.of(request);
+        // Query settings can keep a query with further fields from using the _id index.
+        if (point != null && (point.alone() || operation.request().find(QueryRules.FIELD) == null)) {
+            Optional<RawDocument> answer = byId(point, request, namespace, operation);
+            if (answer.isPresent()) {
+                return answer.get();
+            }
         }
         DocumentCursor.Puller puller = new DocumentCursor.Puller(operation);
         RunContext context = reading.spilling(
@@ -138,23 +142,19 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
                 operation);
     }
 
-    /** Runs an {@code _id} lookup, or returns empty if a collation or multiple matches require a plan. */
+    /** Runs an {@code _id} lookup, or returns empty if the answer needs a plan. */
     private Optional<RawDocument> byId(PointRead point, FindRequest request, Namespace namespace, Operation operation) {
         try (SnapshotOpener.Opened opened =
                 reading.open(operation, namespace, new ReadScope(namespace::equals, point::matches))) {
             Optional<ReadableCollection> collection = opened.collection();
-            if (collection.isPresent() && !point.isFor(collection.get())) {
+            List<RawDocument> found =
+                    collection.isEmpty() ? List.of() : point.find(opened.snapshot(), collection.get());
+            if (found == null) {
                 return Optional.empty();
             }
             BatchReply batch = BatchReply.first(request.namespace(), 1);
-            List<RawDocument> found = collection
-                    .map(entry -> point.find(opened.snapshot(), entry))
-                    .orElse(List.of());
-            if (found.size() > 1) {
-                return Optional.empty();
-            }
             boolean unused = found.isEmpty() || batch.add(found.getFirst());
-            new DocumentCursor.Puller(operation).began(Work.BY_ID);
+            new DocumentCursor.Puller(operation).began(point.alone() ? Work.BY_ID : Work.BY_ID_AND_FIELDS);
             return Optional.of(batch.finish(0));
         }
     }

@@ -8,19 +8,21 @@ import io.ostraka.node.catalog.ReadableCollection;
 import io.ostraka.node.layout.StoredRecord;
 import io.ostraka.node.view.Lookup;
 import io.ostraka.node.view.Snapshot;
+import java.util.Arrays;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonType;
 
 /**
- * A find by {@code {_id: value}} alone, which needs no plan or cursor.
+ * A find by {@code _id}, alone or beside other equalities such as the shard key. It needs no parsed filter, plan or cursor.
  *
- * @param key the value's key under the simple collation
+ * @param key the key of the {@code _id} under the simple collation
  * @param text whether a collation could affect the match
+ * @param alone whether the filter has no other field
  */
-record PointRead(KeyString key, boolean text) {
-    /** Returns the lookup if the request qualifies. */
-    static Optional<PointRead> of(FindRequest request) {
+record PointRead(FindRequest request, KeyString key, boolean text, boolean alone) {
+    /** Returns the lookup if the request qualifies, and otherwise null. */
+    static PointRead of(FindRequest request) {
         boolean plain = request.projection().isEmpty()
                 && request.sort().isEmpty()
                 && request.hint().isEmpty()
@@ -33,28 +35,80 @@ record PointRead(KeyString key, boolean text) {
                 && !request.tailable()
                 && request.collation().isEmpty()
                 && request.let().isEmpty();
-        RawCursor field = request.filter().cursor();
-        if (!plain || !field.next() || !field.nameEquals("_id") || !Lookup.isOneValue(field.type())) {
-            return Optional.empty();
+        if (!plain) {
+            return null;
         }
-        KeyString key = KeyString.builder().add(field, false).build();
-        boolean text = field.type() == BsonType.STRING;
-        return field.next() ? Optional.empty() : Optional.of(new PointRead(key, text));
+        KeyString key = null;
+        boolean text = false;
+        int fields = 0;
+        for (RawCursor field = request.filter().cursor(); field.next(); fields++) {
+            boolean isId = field.nameEquals("_id");
+            if (!Lookup.isOneValue(field.type()) || (isId ? key != null : !isPlainName(field.name()))) {
+                return null;
+            }
+            key = isId ? KeyString.builder().add(field, false).build() : key;
+            text |= field.type() == BsonType.STRING;
+        }
+        return key == null ? null : new PointRead(request, key, text, fields == 1);
     }
 
-    /** Whether the collection's collation allows this lookup. */
-    boolean isFor(ReadableCollection collection) {
-        return !collection.indexes().isEmpty()
-                && (!text || collection.collation().isSimple());
+    private static boolean isPlainName(String name) {
+        return !name.isEmpty() && !name.startsWith("$") && name.indexOf('.') < 0;
     }
 
-    /** Returns the owned matches. There can be several if migrations brought equal {@code _id} values together. */
+    /** Returns the one match or none. Returns null if the answer needs a plan after all. */
     List<RawDocument> find(Snapshot snapshot, ReadableCollection collection) {
-        return Lookup.allPlanned(snapshot, collection, key).stream()
-                .map(StoredRecord::document)
-                .toList();
+        if (collection.indexes().isEmpty()
+                || (text && !collection.collation().isSimple())
+                || (!alone && (collection.isTimeSeries() || snapshot.hasIndexFilters()))) {
+            return null;
+        }
+        Optional<StoredRecord> found;
+        if (request.limit() == 1 || Lookup.isUnique(collection) || namesShardKey(collection)) {
+            found = Lookup.byId(snapshot, collection, key);
+        } else {
+            // Migrations can bring together equal _id values that have different shard keys.
+            List<StoredRecord> all = Lookup.all(snapshot, collection, key);
+            if (all.size() > 1) {
+                return null;
+            }
+            found = all.isEmpty() ? Optional.empty() : Optional.of(all.getFirst());
+        }
+        if (!alone && found.isPresent() && !hasSameValues(found.get().document())) {
+            return null;
+        }
+        Lookup.count(snapshot, collection, found);
+        return found.isEmpty() ? List.of() : List.of(found.get().document());
     }
 
+    private boolean namesShardKey(ReadableCollection collection) {
+        for (String field : collection.ownership().orElseThrow().key().fields()) {
+            if (request.filter().find(field) == null) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Equal bytes always match. Other values can too, such as an array or another type of number, which the planner decides. */
+    private boolean hasSameValues(RawDocument document) {
+        for (RawCursor wanted = request.filter().cursor(); wanted.next(); ) {
+            RawCursor stored = document.find(wanted.name());
+            if (stored == null
+                    || !Arrays.equals(
+                            wanted.array(),
+                            wanted.elementOffset(),
+                            wanted.elementOffset() + wanted.elementSize(),
+                            stored.array(),
+                            stored.elementOffset(),
+                            stored.elementOffset() + stored.elementSize())) {
+                return false;
+            }
+        }
+        return true;
+    }
+
+    /** Whether a document has the {@code _id}. */
     boolean matches(RawDocument document) {
         RawCursor id = document.find("_id");
         return id != null && key.equals(KeyString.builder().add(id, false).build());

@@ -26,7 +26,6 @@ import io.ostraka.replicaset.MemberRequests.JoinSetRequest;
 import io.ostraka.replicaset.MemberRequests.MemberStatusRequest;
 import io.ostraka.replicaset.MemberRequests.NoopRequest;
 import io.ostraka.replicaset.MemberRequests.PromiseRequest;
-import io.ostraka.replicaset.MemberRequests.RaftRequest;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.replicaset.ReplicaSetConfig;
@@ -141,8 +140,6 @@ public final class ReplicaSetCommands {
                         .withParser(_ -> 1)
                         .handle((_, _) -> new BsonDocument("rbid", new BsonInt32(MemberSections.ROLLBACKS))),
                 ReplicationSpecs.IS_SELF.withParser(_ -> 1).handle((_, _) -> self()),
-                CommandSpec.internal(RaftRequest.NAME, CommandRequirements.Kind.CONTROL, RaftRequest::parse)
-                        .handle(this::raft),
                 CommandSpec.internal(JoinSetRequest.NAME, CommandRequirements.Kind.CONTROL, JoinSetRequest::parse)
                         .handle(this::join),
                 CommandSpec.internal(ForceRequest.NAME, CommandRequirements.Kind.CONTROL, ForceRequest::parse)
@@ -319,10 +316,6 @@ public final class ReplicaSetCommands {
 
     private BsonDocument self() {
         return new BsonDocument("id", new BsonString(stamp.memberId().toString()));
-    }
-
-    private BsonDocument raft(RaftRequest message, Operation operation) {
-        return set.answer(message.message());
     }
 
     /** Advances to a time, so that a router's change stream knows that no earlier event will follow. */

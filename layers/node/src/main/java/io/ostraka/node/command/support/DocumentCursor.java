@@ -2,7 +2,6 @@ package io.ostraka.node.command.support;
 
 import io.ostraka.command.cursor.BatchReply;
 import io.ostraka.command.cursor.OpenCursor;
-import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.OperationStats;
@@ -11,13 +10,11 @@ import io.ostraka.core.operation.RequestShape;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Work;
-import io.ostraka.wire.message.ClusterProtocol;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
 import org.bson.BsonArray;
-import org.jspecify.annotations.Nullable;
 
 /**
  * A cursor over a document stream. It keeps its snapshot, so it returns each document once despite concurrent writes.
@@ -40,23 +37,17 @@ public final class DocumentCursor implements OpenCursor {
             if (current.client().connectionId() == 0 || current.command().startsWith("_") || current.isAnalysis()) {
                 return OptionalLong.empty();
             }
-            RawCursor onRouter = envelopeField(current, ClusterProtocol.OPERATION_ID);
-            return OptionalLong.of(onRouter == null ? openerId : -onRouter.int64());
+            long onRouter = current.client().header().operationId();
+            return OptionalLong.of(onRouter == 0 ? openerId : -onRouter);
         }
 
         @Override
         public Optional<String> shapeHash() {
             Operation current = operation;
-            RawCursor ofWrite = envelopeField(current, ClusterProtocol.WRITE_SHAPE_HASH);
+            String ofWrite = current.client().header().writeShapeHash();
             return ofWrite != null
-                    ? Optional.of(ofWrite.string())
+                    ? Optional.of(ofWrite)
                     : current.examined().shape().map(RequestShape::hash);
-        }
-
-        private static @Nullable RawCursor envelopeField(Operation operation, String name) {
-            RawCursor envelope =
-                    operation.client().ofCluster() ? operation.request().find("$ostraka") : null;
-            return envelope == null ? null : envelope.document().find(name);
         }
 
         @Override

@@ -563,8 +563,11 @@ public final class SnapshotOpener {
             }
             if (parts.set().group().leadership().isPresent()) {
                 parts.advance().accept(time, operation);
-            } else if (!operation.waitFor(snapshots.progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
-                parts.set().askForNoop(operation);
+            } else {
+                parts.set().requestCommitNotice();
+                if (!operation.waitFor(snapshots.progress().reaches(time.getValue()), FOLLOWS_NANOS)) {
+                    parts.set().askForNoop(operation);
+                }
             }
         }
         operation.await(

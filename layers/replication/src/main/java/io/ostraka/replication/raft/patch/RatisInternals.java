@@ -26,7 +26,9 @@ import org.apache.ratis.server.leader.LeaderState;
 import org.apache.ratis.server.raftlog.RaftLog;
 import org.apache.ratis.server.storage.RaftStorage;
 import org.apache.ratis.server.storage.RaftStorageMetadataFile;
+import org.apache.ratis.util.AwaitForSignal;
 import org.apache.ratis.util.AwaitToRun;
+import org.apache.ratis.util.JvmPauseMonitor;
 import org.apache.ratis.util.LifeCycle;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -50,6 +52,8 @@ public final class RatisInternals {
     private static final Class<?> META_FILE = type("storage.RaftStorageImpl$MetaFile");
     private static final Class<?> SEGMENTED_LOG = type("raftlog.segmented.SegmentedRaftLog");
     private static final Class<?> CACHE = type("raftlog.segmented.SegmentedRaftLogCache");
+
+    private static final Class<?> UPDATER = type("impl.StateMachineUpdater");
 
     private static final MethodHandle GET_STATE = method(SERVER, STATE, "getState");
     private static final MethodHandle GET_ROLE = method(SERVER, ROLE, "getRole");
@@ -98,6 +102,11 @@ public final class RatisInternals {
     private static final VarHandle PENDING_TRANSFER = reference(TRANSFER, TRANSFER_REQUEST, "pending");
     private static final MethodHandle GET_TRANSFER_REPLY =
             method(TRANSFER_REQUEST, CompletableFuture.class, "getReplyFuture");
+
+    private static final VarHandle PAUSE_MONITOR =
+            field(type("impl.RaftServerProxy"), JvmPauseMonitor.class, "pauseMonitor");
+    private static final MethodHandle GET_UPDATER = method(STATE, UPDATER, "getStateMachineUpdater");
+    private static final MethodHandle SET_COMMIT_SIGNAL = finalSetter(UPDATER, AwaitForSignal.class, "awaitForSignal");
 
     private RatisInternals() {}
 
@@ -202,6 +211,16 @@ public final class RatisInternals {
                 && reply.isDone()) {
             pending.compareAndSet(request, null);
         }
+    }
+
+    /** Returns the thread that measures the JVM's pauses. */
+    static JvmPauseMonitor pauseMonitor(RaftServer server) {
+        return (JvmPauseMonitor) PAUSE_MONITOR.get(server);
+    }
+
+    /** Replaces the signal on which the applying thread of a started division waits for commits. */
+    static void useCommitSignal(RaftServer.Division division, AwaitForSignal signal) throws IOException {
+        call(SET_COMMIT_SIGNAL, call(GET_UPDATER, call(GET_STATE, division)), signal);
     }
 
     /** Returns the thread that evicts log segments from the cache. */

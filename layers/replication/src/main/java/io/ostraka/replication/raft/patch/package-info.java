@@ -26,6 +26,8 @@
  *       writer of its term only through {@code RaftStorageMetadataFile}.
  *   <li>A follower uses its final field {@code serverExecutor} only to complete an append, after the flush index has advanced.
  *       See {@code AppendCompletion}.
+ *   <li>The applying thread reads its final field {@code awaitForSignal} for each wait, and is signaled after each commit. See
+ *       {@code IdleWakeups}.
  *   <li>A leader notifies its appenders whenever its commit index advances.
  *   <li>Ratis ignores a membership change of only addresses, but not one of a priority. See {@code RaftMembership} in {@code
  *       replicaset}.

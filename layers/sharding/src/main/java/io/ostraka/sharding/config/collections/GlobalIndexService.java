@@ -77,7 +77,7 @@ public final class GlobalIndexService implements AutoCloseable {
             } catch (CommandException e) {
                 LOG.debug("Global indexes will be checked again: {}", e.getMessage());
             }
-            return Trigger.after(INTERVAL);
+            return Trigger.poll(INTERVAL);
         });
     }
 

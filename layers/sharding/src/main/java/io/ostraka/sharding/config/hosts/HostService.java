@@ -100,7 +100,7 @@ public final class HostService {
                         || sets.stream()
                                 .anyMatch(set ->
                                         set.isLive() && (set.step() != null || set.state() != ManagedSet.State.ACTIVE));
-                return Trigger.after(busy && sets.size() < 20 ? BUSY_INTERVAL : INTERVAL);
+                return Trigger.poll(busy && sets.size() < 20 ? BUSY_INTERVAL : INTERVAL);
             });
         }
     }

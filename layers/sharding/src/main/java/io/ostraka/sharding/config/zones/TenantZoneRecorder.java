@@ -23,7 +23,7 @@ public record TenantZoneRecorder(ConfigServices services) {
 
     public Trigger run(Operation operation) {
         if (!DataFormat.TENANT_ZONES.isAllowedIn(services.store().formatVersion())) {
-            return Trigger.after(INTERVAL);
+            return Trigger.poll(INTERVAL);
         }
         Set<String> databases = new TreeSet<>();
         for (MovedTenant moved : MovedTenant.all(services.store())) {
