@@ -28,6 +28,7 @@ import java.util.regex.Pattern;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -55,6 +56,7 @@ public final class DamagedMember {
     private final Path directory;
     private final Supplier<String> address;
     private String remembered = "";
+    private @Nullable StoredConfig rememberedConfig;
 
     public DamagedMember(Path directory, Supplier<String> address) {
         this.directory = directory;
@@ -62,7 +64,11 @@ public final class DamagedMember {
     }
 
     /** Records the configured hosts, and deletes the damaged files of a member that has been resynced. */
+    @SuppressWarnings("ReferenceEquality") // The configuration is parsed again only when it has changed.
     void remember(StoredConfig known, String configured, MemberState state) {
+        if (known == rememberedConfig && remembered.startsWith(address.get() + "\n" + configured + "\n")) {
+            return;
+        }
         String hosts = address.get() + "\n"
                 + Stream.concat(
                                 Stream.of(configured),
@@ -76,6 +82,7 @@ public final class DamagedMember {
                 CheckedFile.replace(directory.resolve(HOSTS), hosts);
                 Directories.delete(directory.resolve(KEPT));
                 remembered = hosts;
+                rememberedConfig = known;
             } catch (IOException e) {
                 LOG.debug("Cannot write {} yet", HOSTS, e);
             }

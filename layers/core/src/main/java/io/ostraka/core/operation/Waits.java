@@ -75,13 +75,22 @@ public final class Waits {
     }
 
     private synchronized void end(Wait wait, Optional<LockHolder> blocker) {
-        current.remove(wait);
+        current.remove(indexOf(wait));
         long nanos = clock.nanos() - wait.sinceNanos();
         totalNanos.merge(wait.kind(), nanos, Long::sum);
         if (blocker.isPresent() && nanos >= longestLockNanos) {
             longestLockNanos = nanos;
             longestBlocker = blocker;
         }
+    }
+
+    @SuppressWarnings("ReferenceEquality") // Two waits can be equal.
+    private int indexOf(Wait wait) {
+        int index = 0;
+        while (current.get(index) != wait) {
+            index++;
+        }
+        return index;
     }
 
     /** Returns the longest of the waits in progress. */

@@ -17,4 +17,14 @@ public record Generation(ObjectId epoch, BsonTimestamp timestamp) {
     public boolean isUntracked() {
         return equals(UNTRACKED);
     }
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Generation that && timestamp.equals(that.timestamp) && epoch.equals(that.epoch);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * epoch.hashCode() + timestamp.hashCode();
+    }
 }

@@ -29,8 +29,8 @@ public record Namespace(String database, String collection) implements Comparabl
         if (collection.indexOf('$') >= 0) {
             throw INVALID_NAMESPACE.because("Invalid collection name: '%s' must not contain '$'", collection);
         }
-        if (database.getBytes(StandardCharsets.UTF_8).length + 1 + collection.getBytes(StandardCharsets.UTF_8).length
-                > MAX_BYTES) {
+        if (3 * (database.length() + 1L + collection.length()) > MAX_BYTES
+                && exceeds(database + "." + collection, MAX_BYTES)) {
             throw INVALID_NAMESPACE.because(
                     "Fully qualified namespace is too long: '%s.%s', at most %d bytes",
                     database, collection, MAX_BYTES);
@@ -52,9 +52,10 @@ public record Namespace(String database, String collection) implements Comparabl
 
     /** @throws io.ostraka.core.error.CommandException 73 InvalidNamespace */
     public static void checkDatabase(String database) {
-        boolean bad = database.isEmpty() || database.getBytes(StandardCharsets.UTF_8).length > MAX_DATABASE_BYTES;
+        boolean bad = database.isEmpty() || exceeds(database, MAX_DATABASE_BYTES);
         for (int i = 0; i < database.length() && !bad; i++) {
-            bad = "/\\. \"$\0".indexOf(database.charAt(i)) >= 0;
+            char each = database.charAt(i);
+            bad = (each <= '/' || each == '\\') && "/\\. \"$\0".indexOf(each) >= 0;
         }
         if (bad) {
             throw INVALID_NAMESPACE.because(
@@ -67,9 +68,29 @@ public record Namespace(String database, String collection) implements Comparabl
         return collection.startsWith("system.");
     }
 
+    /** A character takes at most three bytes, so a short name need not be encoded. */
+    private static boolean exceeds(String name, int maxBytes) {
+        return 3L * name.length() > maxBytes && name.getBytes(StandardCharsets.UTF_8).length > maxBytes;
+    }
+
+    // Every request compares namespaces, and the generated methods are slow until the optimizing compiler has run.
+
+    @Override
+    public boolean equals(Object other) {
+        return other instanceof Namespace that && collection.equals(that.collection) && database.equals(that.database);
+    }
+
+    @Override
+    public int hashCode() {
+        return 31 * database.hashCode() + collection.hashCode();
+    }
+
+    /** Orders by the full name. */
     @Override
     public int compareTo(Namespace other) {
-        return toString().compareTo(other.toString());
+        return database.equals(other.database)
+                ? collection.compareTo(other.collection)
+                : toString().compareTo(other.toString());
     }
 
     @Override

@@ -10,6 +10,16 @@ public record ShardId(String name) implements Comparable<ShardId> {
     public static final ShardId CONFIG = new ShardId("config");
 
     @Override
+    public boolean equals(Object other) {
+        return other instanceof ShardId that && name.equals(that.name);
+    }
+
+    @Override
+    public int hashCode() {
+        return name.hashCode();
+    }
+
+    @Override
     public int compareTo(ShardId other) {
         return name.compareTo(other.name);
     }

@@ -14,6 +14,7 @@ final class LinkDelay {
     private static final int PEAK_FACTOR = 3;
 
     private final long[] samples = new long[SAMPLES];
+    private final long[] roundTrips = new long[SAMPLES];
     private long count;
     private volatile long roundTripNanos;
     private volatile long peakNanos;
@@ -27,13 +28,15 @@ final class LinkDelay {
         return TimeUnit.NANOSECONDS.toMillis(nowNanos - repliedNanos);
     }
 
-    synchronized void add(long nanos) {
+    /** Records a heartbeat's delay since it was due, and the part of it since it was sent. */
+    synchronized void add(long nanos, long sinceSentNanos) {
+        roundTrips[(int) (count % SAMPLES)] = sinceSentNanos;
         samples[(int) (count++ % SAMPLES)] = nanos;
         long shortest = Long.MAX_VALUE;
         long longest = 0;
         long second = 0;
         for (int i = 0; i < Math.min(count, SAMPLES); i++) {
-            shortest = Math.min(shortest, samples[i]);
+            shortest = Math.min(shortest, roundTrips[i]);
             second = Math.max(second, Math.min(longest, samples[i]));
             longest = Math.max(longest, samples[i]);
         }

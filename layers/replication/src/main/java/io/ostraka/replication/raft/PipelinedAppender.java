@@ -173,12 +173,14 @@ final class PipelinedAppender implements LogAppender {
                     .setTimeoutMs(context.election().millis(delay))
                     // Ratis uses this field only in client requests.
                     .setToLeader(context.candidacy().isInterim(getServer()));
+            long sentNanos = context.clock().nanos();
             AppendEntriesReplyProto reply = getServerRpc().appendEntries(request.build());
             replied(reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS);
             if (reply.getResult() == AppendEntriesReplyProto.AppendResult.NOT_LEADER) {
                 onFollowerTerm(reply.getTerm());
             } else if (reply.getResult() == AppendEntriesReplyProto.AppendResult.SUCCESS) {
-                delay.add(context.clock().nanos() - dueNanos);
+                long now = context.clock().nanos();
+                delay.add(now - dueNanos, now - sentNanos);
                 getLeaderState().onFollowerCommitIndex(follower, reply.getFollowerCommit());
                 if (Math.min(reply.getFollowerCommit(), follower.getMatchIndex()) < committed) {
                     triggerHeartbeat();

@@ -58,7 +58,7 @@ public final class RaftGroup implements ReplicaGroup {
 
     private static final long FIRST_INDEX = 10;
 
-    /** Uncommitted entries on a fast network. More would only make smaller batches. */
+    /** Uncommitted large entries on a fast network. More would only make smaller batches. */
     private static final int IN_FLIGHT = 2;
 
     /** Ratis closes a removed member first and reports the removal afterwards. */

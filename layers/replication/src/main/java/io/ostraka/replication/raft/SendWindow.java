@@ -14,6 +14,7 @@ final class SendWindow {
     /** Fills 1 Gbit/s at 130 ms. */
     private static final long MAX_BYTES = 16 << 20;
 
+    private static final long LARGE_BYTES = 32 << 10;
     private static final int MAX_REQUESTS = 32;
     private static final int REQUESTS_PER_ROUND_TRIP = 16;
     private static final long MIN_INTERVAL_NANOS = 1_000_000;
@@ -34,7 +35,8 @@ final class SendWindow {
 
     /** Returns how long the next request must wait, or {@code Long.MAX_VALUE} if it needs a reply first. */
     synchronized long delayNanos() {
-        if (requests < minRequests) {
+        // Small writes gain more from sharing the next request than from overlapping with this one.
+        if (requests == 0 || (requests < minRequests && bytes >= LARGE_BYTES)) {
             return 0;
         }
         long roundTrip = roundTripNanos.getAsLong();

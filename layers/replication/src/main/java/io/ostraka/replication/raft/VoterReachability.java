@@ -48,10 +48,12 @@ final class VoterReachability {
 
     private boolean reachesMajority(RaftServer.Division division, boolean countUntried) {
         var voters = division.getRaftConf().getCurrentPeers();
-        long count = voters.stream()
-                .map(RaftPeer::getId)
-                .filter(id -> id.equals(division.getId()) || reached.getOrDefault(id, countUntried))
-                .count();
+        int count = 0;
+        for (RaftPeer voter : voters) {
+            if (voter.getId().equals(division.getId()) || reached.getOrDefault(voter.getId(), countUntried)) {
+                count++;
+            }
+        }
         return 2 * count > voters.size();
     }
 }

@@ -13,7 +13,7 @@ class ElectionTimeoutTest {
 
     private long after(int heartbeats, long delayMillis) {
         for (int i = 0; i < heartbeats; i++) {
-            link.add(delayMillis * 1_000_000);
+            link.add(delayMillis * 1_000_000, delayMillis * 1_000_000);
         }
         return timeout.millis(link);
     }

@@ -42,9 +42,10 @@ public final class OpenOnShards {
             Function<ShardId, RawDocument> command,
             boolean allowPartial,
             Operation operation) {
-        List<ShardRequest> requests = targets.stream()
-                .map(shard -> ShardRequest.read(shard, command.apply(shard)))
-                .toList();
+        List<ShardRequest> requests = new ArrayList<>(targets.size());
+        for (ShardId shard : targets) {
+            requests.add(ShardRequest.read(shard, command.apply(shard)));
+        }
         List<ShardCursor> opened = new ArrayList<>();
         CommandException failure = null;
         boolean partial = false;

@@ -91,7 +91,9 @@ public final class ScatterGather {
 
     /** Sends writes as {@link #ask} does, and records in the operation whether they may have had an effect. */
     public List<ShardAnswer> write(String database, List<ShardRequest> requests, Operation operation) {
-        requests.forEach(_ -> operation.proposes());
+        for (int i = 0; i < requests.size(); i++) {
+            operation.proposes();
+        }
         List<ShardAnswer> answers = ask(database, requests, operation);
         for (ShardAnswer answer : answers) {
             if (answer instanceof ShardAnswer.Failed(var _, var error) && hadNoEffect(error, operation)) {

@@ -11,6 +11,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Waits;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Timeouts;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import java.util.stream.Stream;
@@ -82,10 +83,12 @@ public final class ShardAdmission {
                 || database.equals("config")) {
             return new Places(shares.enter(List.of(), "", 0, false));
         }
+        List<ShardShares.Target> targets = new ArrayList<>(requests.size());
+        for (ShardRequest request : requests) {
+            targets.add(new ShardShares.Target(request.shard(), !request.read()));
+        }
         Places places = new Places(shares.enter(
-                requests.stream()
-                        .map(request -> new ShardShares.Target(request.shard(), !request.read()))
-                        .toList(),
+                targets,
                 namespace(database, requests.getFirst()),
                 operation.memory().grantedBytes(),
                 !holdsLocks));

@@ -15,8 +15,8 @@ import org.jspecify.annotations.NullMarked;
 /** Signs cluster times with a random key of this process, so that a signature reveals nothing about the key file. Thread-safe. */
 @NullMarked
 public final class ClusterTimeSigner {
-    /** Times that differ only in these bits share a signature, so most replies reuse the cached one. */
-    private static final long RANGE_MASK = 0xFFFF;
+    /** The times of one second share a signature, so most replies reuse the cached one. */
+    private static final long RANGE_MASK = 0xFFFF_FFFFL;
 
     private static final int HASH_BYTES = 20;
     private static final int KEY_ID_BITS = 62;

@@ -56,6 +56,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.function.BiConsumer;
 import java.util.function.Function;
 import org.bson.BsonDocument;
@@ -141,13 +142,15 @@ public final class SnapshotOpener {
     }
 
     private static void checkUuid(Operation operation, Namespace namespace, Opened opened) {
-        CollectionUuid.ofRead(operation).ifPresent(uuid -> {
-            Optional<Namespace> actual = opened.snapshot().catalog().find(uuid).map(CollectionEntry::namespace);
+        Optional<UUID> uuid = CollectionUuid.ofRead(operation);
+        if (uuid.isPresent()) {
+            Optional<Namespace> actual =
+                    opened.snapshot().catalog().find(uuid.get()).map(CollectionEntry::namespace);
             if (!actual.equals(Optional.of(namespace))) {
                 opened.close();
-                throw CollectionUuid.mismatch(namespace, uuid, actual);
+                throw CollectionUuid.mismatch(namespace, uuid.get(), actual);
             }
-        });
+        }
     }
 
     private static boolean isRoutedAsTracked(Operation operation) {
@@ -165,14 +168,12 @@ public final class SnapshotOpener {
             throw INVALID_OPTIONS.because(
                     "Cannot read from the %s collection with readConcern level snapshot", namespace);
         }
-        Optional<BsonTimestamp> routedAt = SnapshotTime.of(operation)
-                .or(() -> SharedSnapshot.of(operation)
-                        .filter(SharedSnapshot::repeatable)
-                        .map(SharedSnapshot::time));
-        Optional<Opened> past = routedAt.filter(_ -> isRoutedAsTracked(operation))
-                .flatMap(time -> openAsRouted(operation, namespace, scope, time));
-        if (past.isPresent()) {
-            return past.get();
+        Optional<BsonTimestamp> routedAt = routedAt(operation);
+        if (routedAt.isPresent() && isRoutedAsTracked(operation)) {
+            Optional<Opened> past = openAsRouted(operation, namespace, scope, routedAt.get());
+            if (past.isPresent()) {
+                return past.get();
+            }
         }
         try {
             return openAsCurrent(operation, namespace, scope);
@@ -182,6 +183,16 @@ public final class SnapshotOpener {
                     .flatMap(_ -> openUntracked(operation, namespace, scope))
                     .orElseThrow(() -> error);
         }
+    }
+
+    /** Returns the past time by whose placement a router has routed the read. */
+    private static Optional<BsonTimestamp> routedAt(Operation operation) {
+        Optional<BsonTimestamp> time = SnapshotTime.of(operation);
+        return time.isPresent()
+                ? time
+                : SharedSnapshot.of(operation)
+                        .filter(SharedSnapshot::repeatable)
+                        .map(SharedSnapshot::time);
     }
 
     /** Opens a snapshot in which this shard had the whole collection, although it has been sharded, moved or dropped since. */
@@ -302,16 +313,13 @@ public final class SnapshotOpener {
 
     /** Returns the operation's {@code atClusterTime}. */
     private static Optional<BsonTimestamp> snapshotTime(Operation operation) {
-        return time(operation, "atClusterTime").or(() -> RouterTimestamp.SNAPSHOT.of(operation));
+        Optional<BsonTimestamp> given = time(operation, "atClusterTime");
+        return given.isPresent() ? given : RouterTimestamp.SNAPSHOT.of(operation);
     }
 
     private static Optional<BsonTimestamp> time(Operation operation, String field) {
-        return operation
-                .options()
-                .readConcern()
-                .map(concern -> concern.get(field))
-                .filter(BsonTimestamp.class::isInstance)
-                .map(BsonTimestamp.class::cast);
+        RawDocument concern = operation.options().readConcern().orElse(RawDocument.EMPTY);
+        return concern.get(field) instanceof BsonTimestamp time ? Optional.of(time) : Optional.empty();
     }
 
     /** Runs a search stage. Search indexes have little history: enough for a read of several shards, but not for transactions or snapshot reads. */

@@ -64,6 +64,11 @@ public final class JointConfiguration {
     }
 
     private static boolean contains(Collection<RaftPeer> peers, RaftPeerId member) {
-        return peers.stream().anyMatch(peer -> peer.getId().equals(member));
+        for (RaftPeer peer : peers) {
+            if (peer.getId().equals(member)) {
+                return true;
+            }
+        }
+        return false;
     }
 }
