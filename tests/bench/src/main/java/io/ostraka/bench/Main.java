@@ -20,7 +20,7 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench all DIR [PATTERN] [OPTION ...]  every feature beside the MongoDB in DIR, worst first; see all --help
-                   ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: speed, memory, the loss of a host
+                   ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: a mix, each kind of request, TLS, idle CPU time, memory, the loss of a host
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
                    ostraka bench pipelines DIR [SHAPE [DOCUMENTS [SEED...]]]  CPU time of random pipelines, beside MongoDB

@@ -239,6 +239,12 @@ public final class ProcessCluster implements AutoCloseable {
     @Override
     public void close() throws IOException {
         clients.forEach(MongoClient::close);
+        // A client ends its sessions as it closes, for which it would wait minutes once its server is gone.
+        for (Server server : servers) {
+            if (server.isRunning()) {
+                server.client().close();
+            }
+        }
         for (Server server : servers) {
             server.kill();
             server.close();

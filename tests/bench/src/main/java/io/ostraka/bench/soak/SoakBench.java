@@ -6,6 +6,7 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.CountOptions;
 import io.ostraka.bench.cluster.Installation;
+import io.ostraka.bench.cluster.LoopbackCertificate;
 import io.ostraka.bench.cluster.ProcessCluster;
 import io.ostraka.bench.cluster.Server;
 import io.ostraka.bench.cluster.ThreeHosts;
@@ -58,7 +59,7 @@ public final class SoakBench {
     private final Path directory;
     private final MongoClient client;
     private final TenantLoad tenants;
-    private final SoakCertificate certificate;
+    private final LoopbackCertificate certificate;
     private final MongoClient crowd;
     private final AccountLoad accounts;
     private final EventLoad events;
@@ -71,7 +72,7 @@ public final class SoakBench {
         void run() throws IOException;
     }
 
-    private SoakBench(ThreeHosts cluster, SoakCertificate certificate) {
+    private SoakBench(ThreeHosts cluster, LoopbackCertificate certificate) {
         this.cluster = cluster;
         this.certificate = certificate;
         directory = cluster.processes().directory();
@@ -95,7 +96,7 @@ public final class SoakBench {
         Path output = Files.createDirectories(
                 Path.of(arguments.size() < 2 ? "target/soak" : arguments.get(1)).toAbsolutePath());
         Duration length = arguments.isEmpty() ? FULL_LENGTH : Duration.ofMinutes(Long.parseLong(arguments.getFirst()));
-        SoakCertificate certificate = SoakCertificate.createAndTrust(output);
+        LoopbackCertificate certificate = LoopbackCertificate.createAndTrust(output);
         ThreeHosts cluster = new ThreeHosts(INSTALLATION, CACHE_GIGABYTES, certificate.serverOptions());
         System.out.println("The servers' logs are in " + cluster.processes().directory());
         new SoakBench(cluster, certificate).soak(length, output);

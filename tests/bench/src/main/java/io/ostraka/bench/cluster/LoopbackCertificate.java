@@ -1,4 +1,4 @@
-package io.ostraka.bench.soak;
+package io.ostraka.bench.cluster;
 
 import io.ostraka.core.check.Check;
 import java.io.IOException;
@@ -14,11 +14,11 @@ import javax.net.ssl.SSLContext;
 import javax.net.ssl.TrustManagerFactory;
 import org.jspecify.annotations.NullMarked;
 
-/** One self-signed loopback certificate for every process of a soak test. Needs {@code openssl}. */
+/** One self-signed loopback certificate for every process of a benchmark. Needs {@code openssl}. */
 @NullMarked
-record SoakCertificate(Path file) {
+public record LoopbackCertificate(Path file) {
     /** Creates the certificate, and makes this JVM's clients trust it. */
-    static SoakCertificate createAndTrust(Path directory) throws IOException {
+    public static LoopbackCertificate createAndTrust(Path directory) throws IOException {
         Path file = directory.resolve("server.pem");
         Path certificate = directory.resolve("ca.pem");
         Process openssl = new ProcessBuilder(
@@ -31,7 +31,7 @@ record SoakCertificate(Path file) {
                         "-days",
                         "365",
                         "-subj",
-                        "/O=Soak/CN=127.0.0.1",
+                        "/O=Bench/CN=127.0.0.1",
                         "-addext",
                         "subjectAltName=IP:127.0.0.1",
                         "-keyout",
@@ -46,7 +46,7 @@ record SoakCertificate(Path file) {
             KeyStore trusted = KeyStore.getInstance(KeyStore.getDefaultType());
             trusted.load(null, null);
             trusted.setCertificateEntry(
-                    "soak", CertificateFactory.getInstance("X.509").generateCertificate(in));
+                    "bench", CertificateFactory.getInstance("X.509").generateCertificate(in));
             TrustManagerFactory trust = TrustManagerFactory.getInstance(TrustManagerFactory.getDefaultAlgorithm());
             trust.init(trusted);
             SSLContext context = SSLContext.getInstance("TLS");
@@ -55,14 +55,14 @@ record SoakCertificate(Path file) {
         } catch (GeneralSecurityException e) {
             throw new IOException("Cannot trust " + certificate, e);
         }
-        return new SoakCertificate(file);
+        return new LoopbackCertificate(file);
     }
 
-    String authority() {
+    public String authority() {
         return file.resolveSibling("ca.pem").toString();
     }
 
-    List<String> serverOptions() {
+    public List<String> serverOptions() {
         return List.of(
                 "--tlsMode",
                 "requireTLS",
