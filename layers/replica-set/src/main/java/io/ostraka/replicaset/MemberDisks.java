@@ -6,6 +6,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.replication.FlowControl;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
@@ -130,7 +131,7 @@ public final class MemberDisks {
     private void runRound(Operation operation) {
         Clock clock = set.parts().clock();
         long started = clock.nanos();
-        Deadline next = new Deadline(clock, started + clock.untilNextRound(POLL_INTERVAL.toNanos()));
+        Deadline next = new Deadline(clock, started + Waiting.untilNextRound(clock, POLL_INTERVAL.toNanos()));
         List<String> others = otherVoterHosts();
         long admitted = admission.admittedBytes();
         poll(others, admitted, operation);

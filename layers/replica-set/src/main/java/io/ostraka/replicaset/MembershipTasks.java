@@ -6,6 +6,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.replication.FlowControl;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.replication.raft.RaftGroup;
@@ -63,7 +64,8 @@ public final class MembershipTasks {
         term.task("reconfiguration").start(Trigger.NOW, operation -> {
             try {
                 followConfig(operation);
-                operation.sleep(Duration.ofNanos(set.parts().clock().untilNextRound(INTERVAL.toNanos())));
+                operation.sleep(
+                        Duration.ofNanos(Waiting.untilNextRound(set.parts().clock(), INTERVAL.toNanos())));
                 set.leadershipPolicy().pollAsPrimary(operation);
                 return Trigger.NOW;
             } catch (StorageFailure e) {

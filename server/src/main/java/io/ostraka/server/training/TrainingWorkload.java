@@ -26,7 +26,7 @@ public final class TrainingWorkload {
     private static final int MIXED_CLIENTS = 3;
 
     private static final int DIRECT_CLIENTS = 2;
-    private static final int TRANSACTION_EVERY = 50;
+    private static final int TRANSACTION_EVERY = 8;
     private static final int MAINTENANCE_EVERY = 200;
     private static final int RECONNECT_EVERY = 50;
 

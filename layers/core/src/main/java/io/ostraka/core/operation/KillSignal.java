@@ -3,6 +3,7 @@ package io.ostraka.core.operation;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.RunPermits;
+import io.ostraka.core.time.Waiting;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.concurrent.CompletableFuture;
@@ -42,7 +43,9 @@ final class KillSignal implements BiConsumer<CommandException, Throwable> {
         forwardTo(interrupted);
         RunPermits.beginWait();
         try {
-            var _ = clock.awaitOwn(CompletableFuture.anyOf(future, interrupted), nanosAtMost);
+            if (!interrupted.isDone()) {
+                var _ = Waiting.awaitOwn(clock, CompletableFuture.anyOf(future, interrupted), nanosAtMost);
+            }
         } finally {
             RunPermits.endWait();
             stopForwarding(interrupted);

@@ -8,6 +8,7 @@ import io.ostraka.core.memory.RestartingLoop;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import java.util.function.Consumer;
@@ -168,7 +169,7 @@ public final class Task {
                         trigger.hasEvent() ? CompletableFuture.anyOf(trigger.event(), woken) : woken;
                 long nanos = trigger.timeout().toNanos();
                 var _ = operation.waitFor(
-                        fired, trigger.periodic() ? runner.clock().untilNextRound(nanos) : nanos);
+                        fired, trigger.periodic() ? Waiting.untilNextRound(runner.clock(), nanos) : nanos);
             }
             operation.checkAlive();
         } catch (CommandException _) {

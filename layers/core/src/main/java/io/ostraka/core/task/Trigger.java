@@ -1,6 +1,6 @@
 package io.ostraka.core.task;
 
-import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Waiting;
 import java.time.Duration;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
@@ -8,7 +8,7 @@ import org.jspecify.annotations.NullMarked;
 /**
  * When a task runs its next step: as soon as the event has happened, the timeout has elapsed, or the task is woken.
  *
- * @param periodic whether the timeout may move to the {@linkplain Clock#untilNextRound next common round}
+ * @param periodic whether the timeout may move to the {@linkplain Waiting#untilNextRound next common round}
  */
 @NullMarked
 public record Trigger(CompletableFuture<?> event, Duration timeout, boolean periodic) {

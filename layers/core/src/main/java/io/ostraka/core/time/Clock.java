@@ -18,20 +18,6 @@ public interface Clock {
      */
     boolean await(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException;
 
-    /** Waits like {@link #await}, for a future that the caller completes or discards afterwards. A callback may stay on it. */
-    default boolean awaitOwn(CompletableFuture<?> future, long nanosAtMost) throws InterruptedException {
-        return await(future, nanosAtMost);
-    }
-
-    /**
-     * Returns how long periodic work waits for its next round. The machine's clock moves the rounds of all such work to common
-     * instants, so that a process wakes once for them and not once for each. The result differs from the interval by at most half of
-     * it, and by at most half a second.
-     */
-    default long untilNextRound(long intervalNanos) {
-        return intervalNanos;
-    }
-
     /** Steps back for so long, or a little longer: whoever else wants to run does meanwhile. */
     void pause(long nanos);
 

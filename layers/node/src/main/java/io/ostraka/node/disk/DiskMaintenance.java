@@ -7,6 +7,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.node.apply.HistoryLimits;
 import io.ostraka.node.apply.StateMachine;
 import io.ostraka.replication.raft.RaftGroup;
@@ -91,7 +92,7 @@ public final class DiskMaintenance implements Task.Step {
     /** Rounds start once a second, because the scrubber reads one second's worth of bytes in each. */
     @Override
     public Trigger run(Operation operation) {
-        long nextRound = clock.nanos() + clock.untilNextRound(ROUND_INTERVAL_NANOS);
+        long nextRound = clock.nanos() + Waiting.untilNextRound(clock, ROUND_INTERVAL_NANOS);
         try {
             scrubber.step();
             if (!engine.files().isFrozen()) {

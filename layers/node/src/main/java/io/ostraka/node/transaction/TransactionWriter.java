@@ -431,11 +431,8 @@ public final class TransactionWriter {
     private EditOutcome first(
             Namespace namespace, Selection selection, Edit edit, Optional<Supplier<RawDocument>> upsert) {
         Optional<CollectionEntry> collection = found(namespace, ReadScope.of(namespace, selection));
-        Optional<Row> row = collection.flatMap(entry -> {
-            try (Execution execution = selection.open(transaction.snapshot(), entry)) {
-                return Optional.ofNullable(execution.next());
-            }
-        });
+        Optional<Row> row =
+                collection.isEmpty() ? Optional.empty() : selection.first(transaction.snapshot(), collection.get());
         if (row.isPresent()) {
             CollectionEntry entry = writable(namespace);
             return edited(entry, row.get().id(), row.get().document(), edit, false);

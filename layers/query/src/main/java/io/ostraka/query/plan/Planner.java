@@ -26,10 +26,10 @@ import java.util.Collection;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.EnumSet;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
-import java.util.stream.Collectors;
 import org.bson.BsonNull;
 
 /**
@@ -96,9 +96,16 @@ public final class Planner {
             Optional<List<IndexField>> shardKey,
             QueryLimits limits,
             DataProbe data) {
-        Optional<Set<FieldPath>> paths =
-                shardKey.map(fields -> fields.stream().map(IndexField::path).collect(Collectors.toSet()));
+        Optional<Set<FieldPath>> paths = shardKey.map(Planner::pathsOf);
         return new Planner(WordPlans.withRules(query, indexes), indexes, paths, limits).plans(data);
+    }
+
+    private static Set<FieldPath> pathsOf(List<IndexField> fields) {
+        Set<FieldPath> paths = new HashSet<>();
+        for (IndexField field : fields) {
+            paths.add(field.path());
+        }
+        return paths;
     }
 
     /**

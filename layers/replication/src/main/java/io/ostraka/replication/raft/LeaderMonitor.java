@@ -1,6 +1,7 @@
 package io.ostraka.replication.raft;
 
 import io.ostraka.core.memory.RestartingLoop;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.replication.raft.patch.TermFile;
 import java.io.IOException;
 import java.util.concurrent.TimeUnit;
@@ -122,9 +123,9 @@ final class LeaderMonitor implements AutoCloseable {
                 LOG.debug("Cannot extend the election timeout", e);
             }
             // Half a heartbeat interval, so that every other round coincides with the heartbeats.
-            LockSupport.parkNanos(context.clock()
-                    .untilNextRound(
-                            TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat()) / 2));
+            LockSupport.parkNanos(Waiting.untilNextRound(
+                    context.clock(),
+                    TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat()) / 2));
         }
     }
 

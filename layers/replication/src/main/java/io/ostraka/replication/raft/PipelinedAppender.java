@@ -1,5 +1,6 @@
 package io.ostraka.replication.raft;
 
+import io.ostraka.core.time.Waiting;
 import io.ostraka.replication.raft.patch.InitialSync;
 import java.io.IOException;
 import java.util.Comparator;
@@ -153,7 +154,7 @@ final class PipelinedAppender implements LogAppender {
             long now = context.clock().nanos();
             long period = TimeUnit.MILLISECONDS.toNanos(replied ? interval : RETRY_MILLIS);
             // The heartbeats of all followers leave at common instants, but never later than a period after the last.
-            long toRound = context.clock().untilNextRound(period);
+            long toRound = Waiting.untilNextRound(context.clock(), period);
             due = Math.max(now, Math.min(due + period, now + (toRound > period ? toRound - period : toRound)));
             wait = Math.ceilDiv(due - now, 1_000_000);
         } while (pause(wait));

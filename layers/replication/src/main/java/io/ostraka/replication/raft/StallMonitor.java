@@ -2,6 +2,7 @@ package io.ostraka.replication.raft;
 
 import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.memory.RestartingLoop;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.replication.raft.patch.LogEdits;
 import java.io.IOException;
 import java.util.ArrayList;
@@ -73,9 +74,9 @@ final class StallMonitor implements AutoCloseable {
             } catch (RuntimeException e) {
                 LOG.debug("Cannot check the disk of a member that has left its group", e);
             }
-            LockSupport.parkNanos(context.clock()
-                    .untilNextRound(
-                            TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat())));
+            LockSupport.parkNanos(Waiting.untilNextRound(
+                    context.clock(),
+                    TimeUnit.MILLISECONDS.toNanos(context.times().heartbeat())));
         }
     }
 

@@ -21,7 +21,9 @@ import java.util.stream.IntStream;
 
 /** Sends one request to each shard, all at once, and waits for all answers. */
 public final class ScatterGather {
-    private static final long PROMPT_REPLY_MILLIS = 10;
+    /** Long enough for busy shards, because more threads would only add to the load. */
+    private static final long PROMPT_REPLY_MILLIS = 100;
+
     private static final int JOIN_ATTEMPTS = 3;
 
     private final Shards shards;

@@ -12,6 +12,7 @@ import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.time.Clock;
 import io.ostraka.core.time.Ids;
+import io.ostraka.core.time.Waiting;
 import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.transport.Acceptor;
 import io.ostraka.wire.transport.Link;
@@ -349,7 +350,7 @@ public final class WireServer implements AutoCloseable {
     /** Once a second: cursors nobody uses, clients that do not take their answers or end their requests, and requests whose client has gone. */
     private void reap() {
         try {
-            while (!parts.clock().await(closing, parts.clock().untilNextRound(TimeUnit.SECONDS.toNanos(1)))) {
+            while (!parts.clock().await(closing, Waiting.untilNextRound(parts.clock(), TimeUnit.SECONDS.toNanos(1)))) {
                 parts.cursors().closeIdle();
 
                 long now = parts.clock().nanos();

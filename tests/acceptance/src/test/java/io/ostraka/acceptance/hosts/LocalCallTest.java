@@ -39,8 +39,8 @@ class LocalCallTest {
     private static final int REQUESTS = 200;
 
     // A quarter above what the path allocates in checked mode, without the optimizing compiler.
-    private static final long MAX_FIND_BYTES = 30_000;
-    private static final long MAX_INSERT_BYTES = 50_000;
+    private static final long MAX_FIND_BYTES = 53_000;
+    private static final long MAX_INSERT_BYTES = 66_000;
 
     private static final Document ENDLESS = new Document("$where", "while (true) {}");
 

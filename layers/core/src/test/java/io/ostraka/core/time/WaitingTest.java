@@ -7,13 +7,13 @@ import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.TimeUnit;
 import org.junit.jupiter.api.Test;
 
-class SystemClockTest {
+class WaitingTest {
     private static final long SECOND = TimeUnit.SECONDS.toNanos(1);
 
     @Test
     void aRoundMovesByAtMostHalfItsIntervalAndHalfASecond() {
-        assertThat(Clock.SYSTEM.untilNextRound(SECOND / 4)).isBetween(SECOND / 8, 3 * SECOND / 8);
-        assertThat(Clock.SYSTEM.untilNextRound(60 * SECOND)).isBetween(119 * SECOND / 2, 121 * SECOND / 2);
+        assertThat(Waiting.untilNextRound(Clock.SYSTEM, SECOND / 4)).isBetween(SECOND / 8, 3 * SECOND / 8);
+        assertThat(Waiting.untilNextRound(Clock.SYSTEM, 60 * SECOND)).isBetween(119 * SECOND / 2, 121 * SECOND / 2);
     }
 
     @Test
@@ -23,11 +23,12 @@ class SystemClockTest {
                     throw new IllegalStateException();
                 },
                 Thread::startVirtualThread);
-        assertThat(Clock.SYSTEM.awaitOwn(failing, 600 * SECOND)).isTrue();
-        assertThat(Clock.SYSTEM.awaitOwn(new CompletableFuture<>(), 1_000)).isFalse();
+        assertThat(Waiting.awaitOwn(Clock.SYSTEM, failing, 600 * SECOND)).isTrue();
+        assertThat(Waiting.awaitOwn(Clock.SYSTEM, new CompletableFuture<>(), 1_000))
+                .isFalse();
 
         Thread.currentThread().interrupt();
-        assertThatThrownBy(() -> Clock.SYSTEM.awaitOwn(new CompletableFuture<>(), 600 * SECOND))
+        assertThatThrownBy(() -> Waiting.awaitOwn(Clock.SYSTEM, new CompletableFuture<>(), 600 * SECOND))
                 .isInstanceOf(InterruptedException.class);
     }
 }
