@@ -23,7 +23,7 @@ public final class MemberMonitor {
     private static final long RECENT_NANOS = 1_500_000_000;
 
     /** When a member's status was requested, the time that this member had applied then, and what the reply showed. */
-    private record Progress(long nanos, long ownTime, boolean keepsUp) {}
+    private record Progress(Optional<UUID> memberId, long nanos, long ownTime, boolean keepsUp) {}
 
     private final ReplicaSet set;
 
@@ -46,20 +46,30 @@ public final class MemberMonitor {
         long nanos = set.parts().clock().nanos();
         long ownTime = set.parts().data().time();
         Progress earlier = progress.get(member.id());
-        BsonDocument status = calls.status(set.addressOf(member), set.idOf(member), ReplicaSet.bounded(operation));
-        MemberProbe found = new MemberProbe(member.host(), status);
-        if (mismatch(member, status).isEmpty() && found.isInGroupOf(set)) {
-            long due = earlier != null && nanos - earlier.nanos() < RECENT_NANOS ? earlier.ownTime() : ownTime;
-            progress.put(
-                    member.id(), new Progress(nanos, ownTime, Long.compareUnsigned(found.appliedTime(), due) >= 0));
+        Optional<UUID> id = set.idOf(member);
+        BsonDocument status;
+        try {
+            status = calls.status(set.addressOf(member), id, ReplicaSet.bounded(operation));
+        } catch (CommandException unreachable) {
+            progress.remove(member.id());
+            throw unreachable;
         }
+        MemberProbe found = new MemberProbe(member.host(), status);
+        long due = earlier != null && nanos - earlier.nanos() < RECENT_NANOS ? earlier.ownTime() : ownTime;
+        boolean keepsUp = mismatch(member, status).isEmpty()
+                && found.isInGroupOf(set)
+                && Long.compareUnsigned(found.appliedTime(), due) >= 0;
+        progress.put(member.id(), new Progress(id, nanos, ownTime, keepsUp));
         return status;
     }
 
     /** Whether a recent status showed that a member had applied what this one had at the request before it. */
     boolean keepsUp(ReplicaSetConfig.Member member) {
         Progress last = progress.get(member.id());
-        return last != null && last.keepsUp() && set.parts().clock().nanos() - last.nanos() < RECENT_NANOS;
+        return last != null
+                && last.keepsUp()
+                && last.memberId().equals(set.idOf(member))
+                && set.parts().clock().nanos() - last.nanos() < RECENT_NANOS;
     }
 
     /** Makes a primary send its commit index at once, as it does for every status request. Concurrent callers share one request. */

@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.log.LogEvent;
 import io.ostraka.core.operation.Client;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.replication.raft.RaftGroup;
@@ -20,6 +21,8 @@ import java.util.Arrays;
 import java.util.concurrent.CompletableFuture;
 import org.bson.BsonType;
 import org.jspecify.annotations.NullMarked;
+import org.slf4j.Logger;
+import org.slf4j.LoggerFactory;
 
 /**
  * Passes the Raft messages of other members straight to Raft, and all other requests to the dispatcher. The connection was
@@ -33,6 +36,8 @@ import org.jspecify.annotations.NullMarked;
 public final class RaftEndpoint implements RequestHandler {
     /** The reply field by which a member accepts compressed messages. */
     static final String SNAPPY = "snappy";
+
+    private static final Logger LOG = LoggerFactory.getLogger(RaftEndpoint.class);
 
     private static final String BODY = "body";
 
@@ -91,9 +96,17 @@ public final class RaftEndpoint implements RequestHandler {
         } catch (CommandException error) {
             return Reply.of(RawDocument.of(error.toReply()));
         } catch (RaftFailure | StorageFailure failed) {
-            return Reply.of(RawDocument.of(ErrorCode.INTERNAL_ERROR
-                    .because("%s", String.valueOf(failed.getMessage()))
-                    .toReply()));
+            return failure(failed);
+        } catch (RuntimeException | OutOfMemoryError unexpected) {
+            // Throwing would close a connection that other requests share.
+            LogEvent.log(LOG.atError(), 20_009_139, "A Raft message failed unexpectedly", unexpected);
+            return failure(unexpected);
         }
+    }
+
+    private static Reply failure(Throwable cause) {
+        return Reply.of(RawDocument.of(ErrorCode.INTERNAL_ERROR
+                .because("%s", String.valueOf(cause.getMessage()))
+                .toReply()));
     }
 }

@@ -21,6 +21,9 @@ public final class SpareCarriers {
     private static final int MAX_CARRIERS = 4_096;
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
+    /** Twice the initial capacity of a queue of the scheduler. */
+    private static final int BURST = 1_024;
+
     private static int users;
     private static @Nullable Thread guard;
 
@@ -74,13 +77,19 @@ public final class SpareCarriers {
                 : Math.clamp((long) normal + busy, normal, current);
         scheduler.setParallelism(wanted);
         added = wanted - normal;
+        // The scheduler starts a carrier only when a task finds its queue nearly empty, or fills it. During a stall
+        // every queue can have a backlog, so the probes must fill one.
+        int probes = probeWaiting && busy < wanted ? BURST : 1;
         probeWaiting = true;
-        // Each new task starts a carrier, if there is room for one.
-        Thread.startVirtualThread(() -> {
-            probeWaiting = false;
-            if (wanted > current) {
-                LogEvent.log(LOG.atWarn(), 20_000_914, "All carrier threads are busy; using {count} for now", wanted);
-            }
-        });
+        for (int i = 0; i < probes; i++) {
+            boolean reports = i == 0 && wanted > current;
+            Thread.startVirtualThread(() -> {
+                probeWaiting = false;
+                if (reports) {
+                    LogEvent.log(
+                            LOG.atWarn(), 20_000_914, "All carrier threads are busy; using {count} for now", wanted);
+                }
+            });
+        }
     }
 }

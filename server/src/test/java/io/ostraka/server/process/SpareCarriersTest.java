@@ -45,6 +45,7 @@ class SpareCarriersTest {
             }
             assertThat(started.await(1, TimeUnit.MINUTES) && INITIALIZING.await(1, TimeUnit.MINUTES))
                     .isTrue();
+            addBacklogToEveryQueue();
             Thread.startVirtualThread(() -> UNPINNED_THREAD_RAN.complete(true));
 
             assertThat(loaders)
@@ -55,5 +56,12 @@ class SpareCarriersTest {
             UNPINNED_THREAD_RAN.complete(false);
         }
         assertThat(scheduler.getParallelism()).isEqualTo(normal);
+    }
+
+    /** Each platform thread submits to a random queue of the scheduler. */
+    private static void addBacklogToEveryQueue() throws InterruptedException {
+        for (int i = 0; i < 200; i++) {
+            Thread.ofPlatform().start(() -> Thread.startVirtualThread(() -> {})).join();
+        }
     }
 }

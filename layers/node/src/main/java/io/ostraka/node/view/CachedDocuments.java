@@ -13,8 +13,8 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * Keeps the documents of a small system collection that have been read, until anything in that collection is written. A read is never
- * older than a snapshot would be. The server chooses the IDs, so there are only a few. Thread-safe.
+ * Keeps the documents of a small system collection that have been read, until anything in that collection is written. A read includes
+ * every acknowledged write. The server chooses the IDs, so there are only a few. Thread-safe.
  */
 @NullMarked
 public final class CachedDocuments {

@@ -337,12 +337,15 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** Returns the first document. An equality on {@code _id} needs no planner, even beside other equalities. */
     public Optional<Row> first(Snapshot snapshot, ReadableCollection collection) {
         boolean alone = !(query.filter() instanceof Filter.And);
-        KeyString id = alone || mayIgnorePlanner(snapshot, collection) ? id(collection) : null;
+        // A sort chooses among the documents that share an _id.
+        boolean direct =
+                alone ? query.sort().isEmpty() || Lookup.isUnique(collection) : mayIgnorePlanner(snapshot, collection);
+        KeyString id = direct ? id(collection) : null;
         if (id != null) {
             Optional<StoredRecord> found = Lookup.byId(snapshot, collection, id);
             // Another document with this _id may match where the first does not.
             if (alone || found.isEmpty() || test.test(found.get().document())) {
-                context.interruption().began(alone ? Work.BY_ID : Work.BY_ID_AND_FIELDS);
+                context.interruption().began(Work.byId(alone, found.isPresent()));
                 Lookup.count(snapshot, collection, found);
                 return found.isEmpty()
                         ? Optional.empty()

@@ -319,8 +319,9 @@ public final class Planner {
         for (PlannedIndex index : candidates.indexes()) {
             Candidate candidate = index.definition().isId() ? candidates.candidate(index) : null;
             if (candidate != null && candidate.bounds().bounded() > 0) {
-                return Optional.of(
-                        end.finish(end.owned(new PlanNode.IdLookup(index.definition(), candidate.bounds())), true));
+                // A migration can bring together documents with one _id, so a sort still applies.
+                PlanNode lookup = end.owned(new PlanNode.IdLookup(index.definition(), candidate.bounds()));
+                return Optional.of(end.finish(lookup, query.sort().isEmpty()));
             }
         }
         return Optional.empty();

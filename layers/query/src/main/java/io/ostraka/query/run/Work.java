@@ -2,27 +2,25 @@ package io.ostraka.query.run;
 
 /** A running plan, and what it has done so far. */
 public interface Work {
-    /** A document looked for by its {@code _id}, without a plan. */
-    Work BY_ID = new Lookup("IDHACK");
+    /**
+     * Returns the work of a lookup by {@code _id} without a plan.
+     *
+     * @param alone false if the filter had other equalities, for which the planner would have chosen the same index
+     */
+    static Work byId(boolean alone, boolean found) {
+        return new Lookup(alone ? "IDHACK" : "IXSCAN { _id: 1 }", found ? 1 : 0);
+    }
 
-    /** A document looked for by its {@code _id} and other equalities. The planner would have chosen the same index. */
-    Work BY_ID_AND_FIELDS = new Lookup("IXSCAN { _id: 1 }");
-
-    /** The finished read of one key and one document. */
-    record Lookup(String plan) implements Work {
+    /** A finished lookup, which read one document for each key. */
+    record Lookup(String plan, long keysExamined) implements Work {
         @Override
         public boolean sorts() {
             return false;
         }
 
         @Override
-        public long keysExamined() {
-            return 1;
-        }
-
-        @Override
         public long docsExamined() {
-            return 1;
+            return keysExamined;
         }
 
         @Override

@@ -176,7 +176,7 @@ public final class ScatterGather {
                 calls.add(new ShardCall(shards, readRouting, database, request, operation));
                 prompt &= calls.getLast().start();
             }
-            Deadline wait = Deadline.in(operation.deadline().clock(), PROMPT_REPLY_MILLIS);
+            Deadline wait = operation.deadline().atMost(PROMPT_REPLY_MILLIS);
             for (int i = 0; prompt && i < calls.size(); i++) {
                 prompt = !wait.hasPassed() && calls.get(i).succeedsWithin(wait.nanosLeft());
             }

@@ -278,7 +278,7 @@ public final class ClusterClient implements AutoCloseable {
         return bytes <= MemoryAccount.EXEMPT_BYTES;
     }
 
-    /** Returns null if the server is closing. */
+    /** Returns null if the server takes no direct call now. */
     private RawDocument callLocally(
             LocalServer local,
             String address,

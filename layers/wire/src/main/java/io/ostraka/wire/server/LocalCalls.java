@@ -26,6 +26,9 @@ import org.jspecify.annotations.Nullable;
 /** Runs the requests that other servers of this process make on their own threads; see decision 139. Thread-safe. */
 @NullMarked
 final class LocalCalls implements LocalServer {
+    /** The most threads of a router that a stalled disk can hold. This is far below a collection's share of the router. */
+    static final int MAX_CALLS = 32;
+
     private final RequestHandler handler;
     private final NetworkCounters counters;
     private final Client client;
@@ -67,16 +70,25 @@ final class LocalCalls implements LocalServer {
         }
     }
 
+    /** A call that outlives its kill may be waiting for a stalled disk, and the next one would wait too. */
     private synchronized boolean enter(CompletableFuture<CommandException> killed) {
-        return !closed && running.add(killed);
+        if (closed || running.size() >= MAX_CALLS) {
+            return false;
+        }
+        for (CompletableFuture<CommandException> other : running) {
+            if (other.isDone()) {
+                return false;
+            }
+        }
+        return running.add(killed);
     }
 
     private synchronized void leave(CompletableFuture<CommandException> killed) {
         running.remove(killed);
     }
 
-    synchronized boolean isIdle() {
-        return running.isEmpty();
+    synchronized int running() {
+        return running.size();
     }
 
     /** Refuses further calls, and interrupts the running ones. */

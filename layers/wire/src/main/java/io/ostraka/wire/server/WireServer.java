@@ -420,14 +420,18 @@ public final class WireServer implements AutoCloseable {
                 .toList()) {
             join(thread, deadline);
         }
-        while (!localCalls.map(LocalCalls::isIdle).orElse(true) && parts.clock().nanos() - deadline < 0) {
+        while (runningLocalCalls() > 0 && parts.clock().nanos() - deadline < 0) {
             parts.clock().pause(LOOK_AGAIN_NANOS);
         }
-        if (!threads.isEmpty()) {
-            LogEvent.log(
-                    LOG.atWarn(), 20_000_075, "{count} requests did not end when the server closed", threads.size());
+        int stuck = threads.size() + runningLocalCalls();
+        if (stuck > 0) {
+            LogEvent.log(LOG.atWarn(), 20_000_075, "{count} requests did not end when the server closed", stuck);
             threads.forEach(Thread::interrupt);
         }
+    }
+
+    private int runningLocalCalls() {
+        return localCalls.map(LocalCalls::running).orElse(0);
     }
 
     /**

@@ -13,8 +13,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public interface LocalServer {
     /**
-     * Runs a request as if it had arrived on a connection, and returns its reply. Returns null, and runs nothing, once the server is
-     * closing.
+     * Runs a request as if it had arrived on a connection, and returns its reply. Returns null, and runs nothing, if the caller
+     * must use a connection instead.
      *
      * @param killed ends the request when it is completed
      * @throws IOException where the server would have closed the connection without a reply

@@ -5,6 +5,7 @@ import static org.assertj.core.api.Assertions.assertThat;
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.FindOneAndUpdateOptions;
 import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.SharedCluster;
@@ -66,6 +67,18 @@ class PointReadTest {
             session.withTransaction(() -> things.updateOne(session, filter, Updates.set("inTransaction", json)));
         }
         assertThat(names(things.find(new Document("inTransaction", json)))).isEqualTo(expected);
+    }
+
+    @ParameterizedTest
+    @CsvSource({"1, low", "-1, high"})
+    void aSortChoosesAmongTheDocumentsOfOneId(int direction, String name) {
+        FindOneAndUpdateOptions sorted = new FindOneAndUpdateOptions().sort(new Document("size", direction));
+        Document id = new Document("_id", 1);
+        assertThat(names(things.find(id).sort(sorted.getSort()))).hasSize(2).startsWith(name);
+        assertThat(names(things.find().sort(new Document("_id", 1).append("size", direction))))
+                .startsWith(name);
+        assertThat(things.findOneAndUpdate(id, Updates.inc("chosen", 1), sorted))
+                .containsEntry("name", name);
     }
 
     private static List<String> names(Iterable<Document> documents) {

@@ -66,6 +66,21 @@ class ProfilerTest {
         return database.runCommand(Document.parse(options));
     }
 
+    @Test
+    void aLookupThatFindsNothingExaminesNothing() {
+        things.insertOne(new Document("_id", 1));
+        profile("{profile: 2}");
+        Document missing = Document.parse("{_id: 2, a: 1}");
+        assertThat(things.find(missing).first()).isNull();
+        things.deleteOne(missing);
+        profile("{profile: 0}");
+        assertThat(entries())
+                .filteredOn(entry -> entry.containsKey("planSummary"))
+                .hasSize(2)
+                .allSatisfy(entry ->
+                        assertThat(entry).containsEntry("keysExamined", 0).containsEntry("docsExamined", 0));
+    }
+
     private List<Document> entries() {
         return database.getCollection("system.profile")
                 .find(Filters.ne("ns", "d.system.profile"))

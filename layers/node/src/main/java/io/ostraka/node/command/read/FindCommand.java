@@ -154,7 +154,7 @@ public final class FindCommand extends DeclaredCommand<FindRequest> {
             }
             BatchReply batch = BatchReply.first(request.namespace(), 1);
             boolean unused = found.isEmpty() || batch.add(found.getFirst());
-            new DocumentCursor.Puller(operation).began(point.alone() ? Work.BY_ID : Work.BY_ID_AND_FIELDS);
+            new DocumentCursor.Puller(operation).began(Work.byId(point.alone(), !found.isEmpty()));
             return Optional.of(batch.finish(0));
         }
     }
