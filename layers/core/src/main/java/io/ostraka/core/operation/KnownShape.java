@@ -39,13 +39,13 @@ final class KnownShape {
     private static final AtomicReferenceArray<@Nullable KnownShape> CACHE = new AtomicReferenceArray<>(SLOTS);
 
     /** The database, the command with its target, and the masked parts. */
-    private final RawDocument key;
+    private final byte[] key;
 
     private volatile @Nullable String hash;
     private volatile @Nullable String text;
 
     private KnownShape(RawDocument key) {
-        this.key = key;
+        this.key = key.toByteArray();
     }
 
     /** Returns the entry for a key of the form <code>{db: name, command: target, parts...}</code>. */
@@ -56,8 +56,8 @@ final class KnownShape {
         int code = key.hashCode();
         int slot = (code ^ (code >>> Short.SIZE)) & (SLOTS - 1);
         KnownShape known = CACHE.get(slot);
-        if (known == null || !known.key.equals(key)) {
-            known = new KnownShape(key.compact());
+        if (known == null || !RawDocument.of(known.key).equals(key)) {
+            known = new KnownShape(key);
             CACHE.set(slot, known);
         } else if (CheckedMode.ENABLED && known.hash != null) {
             Check.that(known.hash.equals(new KnownShape(key).hash()), "a cached shape has the hash of its request");
@@ -67,7 +67,7 @@ final class KnownShape {
 
     /** Returns the value of {@code debugQueryShape}. */
     BsonDocument document() {
-        RawCursor field = key.cursor();
+        RawCursor field = RawDocument.of(key).cursor();
         field.next();
         BsonDocument namespace = new BsonDocument("db", field.value());
         field.next();
@@ -80,13 +80,14 @@ final class KnownShape {
     }
 
     private BsonDocument parts() {
-        RawCursor field = key.cursor();
+        RawCursor field = RawDocument.of(key).cursor();
         field.next();
         field.next();
         BsonDocument parts = new BsonDocument();
         while (field.next()) {
             // A write calls its filter q, and a count calls it query.
-            boolean filter = field.nameEquals("q") || (field.nameEquals("query") && key.find("distinct") == null);
+            boolean filter = field.nameEquals("q")
+                    || (field.nameEquals("query") && RawDocument.of(key).find("distinct") == null);
             parts.put(filter ? "filter" : field.name(), decode(field));
         }
         return parts;

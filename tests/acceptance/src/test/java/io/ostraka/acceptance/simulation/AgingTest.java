@@ -45,6 +45,8 @@ class AgingTest {
             // The record cache fills up with changelog entries: its index, and its pages outside the heap.
             Map.entry("bytes of \\[J in the heap", 32L << 20),
             Map.entry("objects of (java.nio.DirectByteBuffer|jdk.internal.foreign.*)", 2_048L),
+            // The cache of query shapes fills up with those of dropped collections.
+            Map.entry("objects of io.ostraka.core.operation.KnownShape", 1_024L),
             // Flushes add files until a compaction merges them.
             Map.entry("files .*sst", 64L),
             Map.entry(".* of .*org.rocksdb.*", 4_096L),
