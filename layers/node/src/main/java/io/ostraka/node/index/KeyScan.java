@@ -153,7 +153,7 @@ final class KeyScan implements AutoCloseable {
         // The keys are charged to the request, whichever thread computes them.
         Supplier<Slice> read = () -> Cancellation.checkedBy(operation::checkAlive, () -> readAndPace(after, to));
         return new Task(
-                to, CompletableFuture.supplyAsync(() -> operation.memory().call(read::get), executor));
+                to, CompletableFuture.supplyAsync(() -> operation.memory().call(read), executor));
     }
 
     private Slice readAndPace(RecordId after, long to) {

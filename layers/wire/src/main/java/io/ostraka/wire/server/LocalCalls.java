@@ -25,6 +25,7 @@ import org.jspecify.annotations.Nullable;
 
 /** Runs the requests that other servers of this process make on their own threads; see decision 139. Thread-safe. */
 @NullMarked
+@SuppressWarnings("UndefinedEquals") // Kill signals are compared by identity.
 final class LocalCalls implements LocalServer {
     /** The most threads of a router that a stalled disk can hold. This is far below a collection's share of the router. */
     static final int MAX_CALLS = 32;

@@ -80,9 +80,10 @@ class DamagedPrimaryTest {
                     .append("priority", 0.5)
                     .append("tags", new Document("t", tag));
             damaged.admin().run(new Document("replSetReconfig", config));
-            damaged.admin().run("{fsync: 1, lock: true}");
+            damaged.admin().run("{fsync: 1}");
             // A background task can cache the intact block at this point, so the test always does.
             evictAndReadConfiguration(damaged);
+            damaged.admin().run("{fsync: 1, lock: true}");
             DamagedRecipientTest.damage(damaged, tag.getBytes(StandardCharsets.US_ASCII));
 
             assertThatThrownBy(() -> {
@@ -224,6 +225,8 @@ class DamagedPrimaryTest {
                 .find(new Document("absent", 1))
                 .hintString("_id_")
                 .first();
+        // A member reads its configuration again only after a write to that collection.
+        node.admin().run("{backupProgress: Timestamp(1, 1), continuous: true}");
         node.admin().run("{replSetGetConfig: 1}");
     }
 
