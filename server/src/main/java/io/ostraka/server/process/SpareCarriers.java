@@ -21,8 +21,8 @@ public final class SpareCarriers {
     private static final int MAX_CARRIERS = 4_096;
     private static final long INTERVAL_NANOS = 1_000_000_000;
 
-    /** Twice the initial capacity of a queue of the scheduler. */
-    private static final int BURST = 1_024;
+    /** The most probes of one check. A queue of the scheduler starts with 512 slots, and doubles whenever it fills. */
+    private static final int MAX_PROBES = 1 << 15;
 
     private static int users;
     private static @Nullable Thread guard;
@@ -77,19 +77,24 @@ public final class SpareCarriers {
                 : Math.clamp((long) normal + busy, normal, current);
         scheduler.setParallelism(wanted);
         added = wanted - normal;
+        boolean stalled = probeWaiting && busy < wanted;
+        probeWaiting = true;
+        startProbe(wanted > current ? wanted : 0);
         // The scheduler starts a carrier only when a task finds its queue nearly empty, or fills it. During a stall
         // every queue can have a backlog, so the probes must fill one.
-        int probes = probeWaiting && busy < wanted ? BURST : 1;
-        probeWaiting = true;
-        for (int i = 0; i < probes; i++) {
-            boolean reports = i == 0 && wanted > current;
-            Thread.startVirtualThread(() -> {
-                probeWaiting = false;
-                if (reports) {
-                    LogEvent.log(
-                            LOG.atWarn(), 20_000_914, "All carrier threads are busy; using {count} for now", wanted);
-                }
-            });
+        for (int i = 1; stalled && i < MAX_PROBES; i++) {
+            startProbe(0);
+            stalled = probeWaiting && scheduler.getMountedVirtualThreadCount() <= busy;
         }
+    }
+
+    /** The probe logs the new number of carriers, unless that is 0. */
+    private void startProbe(int raisedTo) {
+        Thread.startVirtualThread(() -> {
+            probeWaiting = false;
+            if (raisedTo > 0) {
+                LogEvent.log(LOG.atWarn(), 20_000_914, "All carrier threads are busy; using {count} for now", raisedTo);
+            }
+        });
     }
 }

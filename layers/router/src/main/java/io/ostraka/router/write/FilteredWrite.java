@@ -179,10 +179,10 @@ final class FilteredWrite {
         }
     }
 
-    /** Returns the write with another filter, and without its upsert and sort options. */
+    /** Returns the write with another filter, and without its upsert option. Its sort chooses among the documents of one {@code _id}. */
     RawDocument matching(RawDocument filter) {
         String field = statement instanceof FindAndModify ? "query" : "q";
-        return without(Set.of(field, "upsert", "sort")).put(field, filter).build();
+        return without(Set.of(field, "upsert")).put(field, filter).build();
     }
 
     /** Returns the upsert in a form that makes a shard insert the {@link #newDocument}. */

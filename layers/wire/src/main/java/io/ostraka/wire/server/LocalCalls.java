@@ -27,7 +27,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 @SuppressWarnings("UndefinedEquals") // Kill signals are compared by identity.
 final class LocalCalls implements LocalServer {
-    /** The most threads of a router that a stalled disk can hold. This is far below a collection's share of the router. */
+    /** The most threads of a router that a stalled disk can block beyond a kill. This is far below a collection's share of the router. */
     static final int MAX_CALLS = 32;
 
     private final RequestHandler handler;

@@ -79,6 +79,9 @@ class PointReadTest {
                 .startsWith(name);
         assertThat(things.findOneAndUpdate(id, Updates.inc("chosen", 1), sorted))
                 .containsEntry("name", name);
+        // The router locates the document of an upsert before it sends the write.
+        assertThat(things.findOneAndUpdate(id, Updates.inc("chosen", 1), sorted.upsert(true)))
+                .containsEntry("name", name);
     }
 
     private static List<String> names(Iterable<Document> documents) {
