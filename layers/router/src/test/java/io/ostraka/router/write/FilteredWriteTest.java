@@ -58,12 +58,12 @@ class FilteredWriteTest {
     }
 
     @Test
-    void aLocatedWriteNeitherSortsNorUpserts() {
+    void aLocatedWriteKeepsItsSortAndDoesNotUpsert() {
         RawDocument located = findAndModify("query: {a: 1}, sort: {b: 1}, update: {c: 1}")
                 .matching(RawDocument.of(BsonDocument.parse("{_id: 5}")));
         assertThat(located.firstName()).isEqualTo("findAndModify");
         assertThat(located.toBson())
-                .isEqualTo(BsonDocument.parse("{findAndModify: 'c', update: {c: 1}, query: {_id: 5}}"));
+                .isEqualTo(BsonDocument.parse("{findAndModify: 'c', sort: {b: 1}, update: {c: 1}, query: {_id: 5}}"));
     }
 
     @Test
