@@ -3,6 +3,7 @@ package io.ostraka.bench;
 import io.ostraka.bench.compare.BroadcastBench;
 import io.ostraka.bench.compare.CompareCommand;
 import io.ostraka.bench.compare.FeatureBench;
+import io.ostraka.bench.compare.GrowthBench;
 import io.ostraka.bench.compare.OutagesBench;
 import io.ostraka.bench.compare.UniqueIdsBench;
 import io.ostraka.bench.scale.ChunkCountBench;
@@ -20,6 +21,7 @@ import org.slf4j.LoggerFactory;
 public final class Main {
     private static final String HELP = """
             Usage: ostraka bench all DIR [PATTERN] [OPTION ...]  every feature beside the MongoDB in DIR, worst first; see all --help
+                   ostraka bench growth DIR [OPTION ...]  random requests whose input grows by ten, beside MongoDB; see growth --help
                    ostraka bench hosts DIR [RUNS [SECONDS]]  three hosts beside the 15 processes of the MongoDB in DIR: a mix, each kind of request, TLS, idle CPU time, memory, the loss of a host
                    ostraka bench concurrent DIR [SHAPE [ORDERS [WARM_UP]]]  single operations from 16 threads beside MongoDB; SHAPE is member, replicas, shards, or insertion for shards in that layout
                    ostraka bench generated DIR [SHAPE [DOCUMENTS [SEED...]]]  random schemas and queries, beside MongoDB
@@ -49,6 +51,7 @@ public final class Main {
         ((ch.qos.logback.classic.Logger) LoggerFactory.getLogger("ROOT")).setLevel(ch.qos.logback.classic.Level.OFF);
         switch (what) {
             case "all" -> System.exit(FeatureBench.run(rest));
+            case "growth" -> System.exit(GrowthBench.run(rest));
             case "concurrent", "generated", "pipelines", "standard" -> CompareCommand.run(what, rest);
             case "broadcast" -> BroadcastBench.run(rest);
             case "hosts" -> HostsBench.run(rest);

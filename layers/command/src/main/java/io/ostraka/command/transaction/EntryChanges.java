@@ -26,7 +26,7 @@ public record EntryChanges(GlobalIndex index, List<Change> changes) {
      * The change of one entry.
      *
      * @param key the index key, for a DuplicateKey error; empty in a removal
-     * @param position the document's position in an insert batch
+     * @param position the position of the statement or inserted document in its command
      */
     public record Change(Kind kind, GlobalIndexEntry entry, KeyString key, int position) {
         private static final int FIXED_BYTES = 170;

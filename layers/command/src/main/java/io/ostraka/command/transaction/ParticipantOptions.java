@@ -80,8 +80,15 @@ public record ParticipantOptions(Snapshot snapshot, long time, Optional<Transact
                 : Optional.ofNullable(field.document().find(name));
     }
 
-    public void addTo(RawBuilder command, int step, boolean mayQueue, boolean relocates, OptionalLong ageNanos) {
+    public void addTo(
+            RawBuilder command,
+            int step,
+            boolean mayQueue,
+            boolean relocates,
+            OptionalLong ageNanos,
+            Optional<StatementBatch> batch) {
         RawBuilder flags = new RawBuilder(48);
+        batch.ifPresent(statements -> statements.addTo(flags));
         ageNanos.ifPresent(age -> flags.put(AGE_NANOS, age));
         if (mayQueue) {
             flags.put(MAY_QUEUE, true);

@@ -12,11 +12,12 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param time the cluster time of the shard's snapshot
  * @param wrote whether the transaction has changed anything on the shard
+ * @param batched whether the shard has followed a {@link StatementBatch}, and has skipped all statements with write errors
  * @param relocated an updated or upserted document that the router must insert on the shard that owns its key
  */
 @NullMarked
 public record ParticipantReply(
-        long time, boolean wrote, Optional<RawDocument> relocated, List<EntryChanges> entryChanges) {
+        long time, boolean wrote, boolean batched, Optional<RawDocument> relocated, List<EntryChanges> entryChanges) {
 
     /** In the reply to a batch that stopped at a relocated document or a change of entries: the number of statements that ran. */
     public static final String PROCESSED = "nProcessed";
@@ -27,6 +28,7 @@ public record ParticipantReply(
                 .map(field -> new ParticipantReply(
                         field.find("time").int64(),
                         field.find("wrote") != null,
+                        field.find("batched") != null,
                         Optional.ofNullable(field.find("relocated")).map(RawCursor::document),
                         EntryChanges.parseAll(field)));
     }
@@ -38,6 +40,9 @@ public record ParticipantReply(
                 .put("time", time);
         if (wrote) {
             result.put("wrote", true);
+        }
+        if (batched) {
+            result.put("batched", true);
         }
         relocated.ifPresent(document -> result.put("relocated", document));
         EntryChanges.putAll(result, entryChanges);

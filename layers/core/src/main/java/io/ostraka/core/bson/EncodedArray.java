@@ -21,6 +21,9 @@ public final class EncodedArray extends BsonArray implements EncodedValue {
 
     private long partsHeapBytes;
 
+    private Views.@Nullable Extent extent;
+    private @Nullable EncodedArray detached;
+
     EncodedArray(RawDocument raw) {
         this.raw = raw;
     }
@@ -28,6 +31,22 @@ public final class EncodedArray extends BsonArray implements EncodedValue {
     @Override
     public RawDocument raw() {
         return raw;
+    }
+
+    @Override
+    public Views.Extent extent() {
+        if (extent == null) {
+            extent = Views.extent(raw, true);
+        }
+        return extent;
+    }
+
+    /** Copies the bytes once, because every row of an unwound document can detach the same view. */
+    EncodedArray detached() {
+        if (detached == null) {
+            detached = new EncodedArray(raw.compact());
+        }
+        return detached;
     }
 
     @Override

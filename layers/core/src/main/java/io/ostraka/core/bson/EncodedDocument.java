@@ -24,6 +24,9 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
     private transient @Nullable FieldLookup lookup;
     private transient int reads;
 
+    private transient Views.@Nullable Extent extent;
+    private transient @Nullable EncodedDocument detached;
+
     EncodedDocument(RawDocument raw) {
         this.raw = raw;
     }
@@ -31,6 +34,22 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
     @Override
     public RawDocument raw() {
         return raw;
+    }
+
+    @Override
+    public Views.Extent extent() {
+        if (extent == null) {
+            extent = Views.extent(raw, false);
+        }
+        return extent;
+    }
+
+    /** Copies the bytes once, because every row of an unwound document can detach the same view. */
+    EncodedDocument detached() {
+        if (detached == null) {
+            detached = new EncodedDocument(raw.compact());
+        }
+        return detached;
     }
 
     @Override
@@ -51,8 +70,12 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
     @Override
     public @Nullable BsonValue get(Object name) {
         RawCursor field = find(name);
-        if (field == null || field.valueSize() < Views.LARGE_BYTES) {
-            return field == null ? null : Views.of(field);
+        return field == null ? null : valueOf(field);
+    }
+
+    private BsonValue valueOf(RawCursor field) {
+        if (field.valueSize() < Views.LARGE_BYTES) {
+            return Views.of(field);
         }
         if (largeParts == null) {
             largeParts = new Views();
@@ -146,7 +169,7 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
                     if (!more) {
                         throw new NoSuchElementException();
                     }
-                    Entry<String, BsonValue> entry = Map.entry(field.name(), Views.of(field));
+                    Entry<String, BsonValue> entry = Map.entry(field.name(), valueOf(field));
                     more = field.next();
                     return entry;
                 }

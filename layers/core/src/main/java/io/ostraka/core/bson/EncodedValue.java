@@ -12,4 +12,7 @@ public sealed interface EncodedValue permits EncodedDocument, EncodedArray {
 
     /** The heap that the fields or elements occupy once they are all read. */
     long partsHeapBytes();
+
+    /** Measures the value at the first call. */
+    Views.Extent extent();
 }

@@ -55,7 +55,7 @@ public final class RawValues {
         };
     }
 
-    private static boolean hasInvalidName(RawCursor field) {
+    static boolean hasInvalidName(RawCursor field) {
         return MalformedString.decode(field.array(), field.nameOffset(), field.nameLength()) instanceof MalformedString;
     }
 

@@ -6,6 +6,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Reads values without decoding documents and arrays, which become read-only views of their bytes. A view keeps the
@@ -17,7 +18,20 @@ public final class Views {
     public static final int OVERHEAD_BYTES = 128;
 
     /** A view remembers its parts from this size, so that reading one repeatedly takes constant time. */
-    static final int LARGE_BYTES = 1 << 10;
+    public static final int LARGE_BYTES = 1 << 10;
+
+    /** A decoded field takes about as long to copy as this many bytes. */
+    private static final int BYTES_PER_FIELD = 128;
+
+    private static final int VALUE_BYTES = 16;
+
+    /**
+     * The size of a document or array.
+     *
+     * @param decodedBytes about what MongoDB counts for it towards its memory limits
+     * @param depth its levels of nesting, from 1
+     */
+    public record Extent(long decodedBytes, int depth) {}
 
     private final Map<Integer, BsonValue> partsByOffset = new HashMap<>();
 
@@ -43,6 +57,48 @@ public final class Views {
         return total;
     }
 
+    static Extent extent(RawDocument container, boolean array) {
+        long bytes = VALUE_BYTES;
+        int depth = 0;
+        for (RawCursor element = container.cursor(); element.next(); ) {
+            bytes += array ? 0 : element.nameLength();
+            if (element.isDocument() || element.isArray()) {
+                Extent inner = extent(element.document(), element.isArray());
+                bytes += inner.decodedBytes;
+                depth = Math.max(depth, inner.depth);
+            } else {
+                bytes += Math.max(VALUE_BYTES, (long) element.valueSize() + VALUE_BYTES - Long.BYTES);
+            }
+        }
+        return new Extent(bytes, depth + 1);
+    }
+
+    /**
+     * Returns a copy of a document that can be changed, and that shares its values. Returns null for a view that is cheaper to copy
+     * in encoded form, or whose copy would be encoded differently.
+     */
+    public static @Nullable BsonDocument shallowCopy(BsonDocument document) {
+        int count = document.size();
+        if (document instanceof EncodedDocument view) {
+            if (view.raw().size() < LARGE_BYTES + (long) BYTES_PER_FIELD * count) {
+                return null;
+            }
+            for (RawCursor field = view.raw().cursor(); field.next(); ) {
+                if (RawValues.hasInvalidName(field) || !keepsBytes(field)) {
+                    return null;
+                }
+            }
+        }
+        BsonDocument copy = new BsonDocument(2 * count);
+        copy.putAll(document);
+        return copy.size() == count ? copy : null;
+    }
+
+    /** Whether the result of {@link #of} is encoded as the value was. */
+    public static boolean keepsBytes(RawCursor value) {
+        return value.isDocument() || value.isArray() || !RawValues.changesWhenDecoded(value);
+    }
+
     BsonValue remembered(RawCursor part) {
         return partsByOffset.computeIfAbsent(part.valueOffset(), _ -> of(part));
     }
@@ -50,10 +106,10 @@ public final class Views {
     /** Returns an equal value whose views keep only their own bytes alive. */
     public static BsonValue detach(BsonValue value) {
         if (value instanceof EncodedDocument view) {
-            return new EncodedDocument(view.raw().compact());
+            return view.detached();
         }
         if (value instanceof EncodedArray view) {
-            return new EncodedArray(view.raw().compact());
+            return view.detached();
         }
         if (!hasViews(value)) {
             return value;

@@ -158,6 +158,22 @@ public final class Operation {
                     comment);
         }
 
+        /** Returns these options with the shard and database versions of others. */
+        public Options withVersionsOf(Options other) {
+            return new Options(
+                    database,
+                    lsid,
+                    txnNumber,
+                    transaction,
+                    stmtIds,
+                    readConcern,
+                    writeConcern,
+                    readPreference,
+                    other.shardVersion,
+                    other.databaseVersion,
+                    comment);
+        }
+
         /** Returns options for a statement of an internal transaction. The statement IDs stay the client's. */
         public Options inTransaction(RawDocument session, long number) {
             return new Options(

@@ -68,6 +68,7 @@ import io.ostraka.node.command.write.DeleteCommand;
 import io.ostraka.node.command.write.FenceCommands;
 import io.ostraka.node.command.write.FindAndModifyCommand;
 import io.ostraka.node.command.write.InsertCommand;
+import io.ostraka.node.command.write.MixedWrites;
 import io.ostraka.node.command.write.UpdateCommand;
 import io.ostraka.node.command.write.UpdateExecutor;
 import io.ostraka.node.local.FixedCollection;
@@ -226,6 +227,14 @@ public final class NodeCommands {
                 member.sessions(),
                 member.transactions(),
                 member::context);
+        MixedWrites mixed = new MixedWrites(
+                update,
+                delete,
+                updates,
+                member::editor,
+                member.snapshots(),
+                member.settings().guard(),
+                member.sessions());
         CreateCommand create = new CreateCommand(
                 member.snapshots(),
                 member.settings().guard(),
@@ -268,7 +277,7 @@ public final class NodeCommands {
                 .all());
         all.addAll(List.of(
                 aggregate,
-                new BulkWriteCommand(insert, update, delete, parts.cursors()),
+                new BulkWriteCommand(insert, update, delete, mixed, parts.cursors()),
                 new CloneCollectionAsCappedCommand(reading, member.collections(), member::inserter),
                 new CollModCommand(
                         reading, member.snapshots(), member.settings().guard(), member.collections()),

@@ -36,6 +36,7 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
 import java.util.function.Function;
+import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Stores the session records from which retried writes get their original results. Thread-safe. */
@@ -101,14 +102,15 @@ public final class SessionWriter {
     }
 
     /**
-     * Whether a statement has run here; waits if it is running. Throws TransactionTooOld for an outdated txnNumber.
+     * Whether any of {@code count} consecutive statements has run here; waits if one is running. Throws TransactionTooOld for an outdated txnNumber.
      */
-    public boolean hasRun(RawDocument lsid, long number, int statement, Operation operation) {
+    public boolean hasRun(RawDocument lsid, long number, int statement, int count, Operation operation) {
         RouterTimestamp.ATTEMPT
                 .of(operation)
                 .ifPresent(attempt -> units.primary().attempts().announce(lsid.compact(), attempt));
         try (HeldSession session = hold(lsid.compact(), number, operation)) {
-            return session.first(statement).isPresent();
+            return session.hasRunAny(
+                    IntStream.range(statement, statement + count).boxed().toList());
         }
     }
 

@@ -91,7 +91,7 @@ public final class GlobalIndexWriter {
         return duplicates;
     }
 
-    /** Stops at the first duplicate. */
+    /** Stops at the first duplicate, unless the entries belong to an unordered batch. */
     private List<Integer> addAll(WriteEntriesRequest request) {
         List<RawDocument> entries =
                 request.writes().stream().map(write -> write.entry().toRaw()).toList();

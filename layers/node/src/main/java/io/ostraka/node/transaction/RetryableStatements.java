@@ -5,6 +5,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.change.Change;
 import io.ostraka.node.session.HeldSession;
@@ -16,6 +17,7 @@ import java.util.function.Supplier;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Stores the results of a client's retryable write in the internal transaction that carries it out. The transaction
@@ -26,6 +28,7 @@ final class RetryableStatements implements AutoCloseable {
     private final Transaction transaction;
     private final Operation operation;
     private final HeldSession session;
+    private @Nullable Namespace changed;
 
     /** Throws WriteConflict if a statement has already run. The router then requests its result without a transaction. */
     RetryableStatements(SessionWriter sessions, Transaction transaction, Operation operation) {
@@ -61,17 +64,27 @@ final class RetryableStatements implements AutoCloseable {
         }
     }
 
-    void record(int position, Supplier<RawDocument> result) {
+    /** Notes the result of a statement that has changed a collection. */
+    void record(int position, Namespace namespace, Supplier<RawDocument> result) {
         if (session.isRetryable()) {
             session.recordResult(operation.options().statement(position), result.get());
+            changed = namespace;
+        }
+    }
+
+    /** Notes a statement that has changed nothing. Its result is stored only if another statement makes a change. */
+    void recordIdle(int position, Supplier<RawDocument> result) {
+        if (session.isRetryable()) {
+            session.idle(operation.options().statement(position), result.get());
         }
     }
 
     /** Adds the session record to the transaction. */
-    void store(CollectionEntry collection) {
-        if (!session.isRetryable()) {
+    void store() {
+        if (changed == null) {
             return;
         }
+        CollectionEntry collection = transaction.snapshot().catalog().get(changed);
         ChangeList changes = transaction.changes();
         // An upsert locks no document in the range of its filter.
         if ((changes.isEmpty() || !operation.command().equals("insert"))

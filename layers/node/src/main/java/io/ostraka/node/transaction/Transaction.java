@@ -2,8 +2,10 @@ package io.ostraka.node.transaction;
 
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
+import io.ostraka.command.transaction.StatementBatch;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.memory.Ceiling;
 import io.ostraka.core.memory.MemoryAccount;
@@ -23,6 +25,7 @@ import io.ostraka.node.change.OplogRow;
 import io.ostraka.node.lock.LockSet;
 import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
+import io.ostraka.node.session.SessionWriter;
 import io.ostraka.node.view.ChangeOverlay;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
@@ -43,6 +46,7 @@ import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.LongAdder;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A transaction on one member: a snapshot overlaid with its changes, and their locks. Its statements run one at a time
@@ -55,6 +59,12 @@ public final class Transaction {
 
     /** Those objects count up to this total, so that a transaction of the maximum size fits beside cursors and small transactions. */
     private static final long MAX_COUNTED_BYTES = MemoryPool.HEAP.limit(Ceiling.IDLE) * 2 / 3;
+
+    /** A batch stops at this size, and leaves its other statements to another transaction. */
+    private static final long MAX_BATCH_BYTES = 4 << 20;
+
+    /** A batch also stops after this time, because the other participants wait and would expire. */
+    private static final long MAX_BATCH_NANOS = 1_000_000_000;
 
     enum State {
         IN_PROGRESS,
@@ -129,6 +139,11 @@ public final class Transaction {
     private boolean failed;
     private Optional<Conflict> conflict = Optional.empty();
     private Optional<RawDocument> relocated = Optional.empty();
+
+    // The state of the running command.
+    private Optional<StatementBatch> batch = Optional.empty();
+    private int position;
+    private @Nullable RetryableStatements retryable;
 
     /** Starts a transaction. It takes over the unit, which collects its locks and changes until the commit. */
     Transaction(WriteUnit unit, Snapshots snapshots, ReadPoint start, long startedNanos, Operation operation) {
@@ -351,9 +366,73 @@ public final class Transaction {
         }
     }
 
-    /** Whether the current command must stop, because the router has to finish the last statement on other shards. */
-    public boolean awaitsRouter() {
-        return relocated.isPresent() || entryChanges.bytes() > 0;
+    void beginCommand(Operation operation) {
+        batch = StatementBatch.of(operation);
+        position = 0;
+        verifier.onStatement(operation);
+        changes.setTransactionStep(ParticipantOptions.step(operation));
+        if (ParticipantOptions.relocates(operation)) {
+            reportAsTransaction();
+        }
+    }
+
+    /** Attributes the following changes to the statement at a position of the running command. */
+    public void beginStatement(int next) {
+        position = next;
+        entryChanges.atPosition(next);
+        List<Integer> steps = batch.isPresent() ? batch.get().steps() : List.of();
+        if (next < steps.size() && (next == 0 || !steps.get(next).equals(steps.get(next - 1)))) {
+            changes.setTransactionStep(steps.get(next));
+        }
+    }
+
+    int position() {
+        return position;
+    }
+
+    /** Returns the results of the running command, if it carries out a client's retryable write. */
+    RetryableStatements retryable(SessionWriter sessions, Operation operation) {
+        if (retryable == null) {
+            retryable = new RetryableStatements(sessions, this, operation);
+        }
+        return retryable;
+    }
+
+    /** Adds the results of a command that has succeeded to the changes. */
+    void storeResults() {
+        if (retryable != null && !failed) {
+            retryable.store();
+        }
+    }
+
+    void endCommand() {
+        if (retryable != null) {
+            retryable.close();
+            retryable = null;
+        }
+    }
+
+    /** Whether the running command is part of a batch, and goes on after a statement's error. If not, the transaction aborts. */
+    public boolean survives(CommandException error) {
+        failed |= batch.isEmpty() || !batch.get().skips(error);
+        return !failed;
+    }
+
+    /** Whether the running command must stop, because the router has to finish its statements on other shards. */
+    public boolean awaitsRouter(Operation operation) {
+        if (relocated.isPresent()) {
+            return true;
+        }
+        if (batch.isEmpty()) {
+            return entryChanges.bytes() > 0;
+        }
+        return changes.bytes() + entryChanges.bytes() > MAX_BATCH_BYTES
+                || operation.deadline().clock().nanos() - operation.startedNanos() > MAX_BATCH_NANOS;
+    }
+
+    /** Whether the transaction stays open after a command's reply. */
+    boolean continuesAfter(RawDocument reply) {
+        return !failed && (batch.isPresent() || reply.find("writeErrors") == null);
     }
 
     GlobalIndexChanges entryChanges() {
@@ -362,8 +441,8 @@ public final class Transaction {
 
     /** Adds the status that a router needs to a statement's reply. */
     RawDocument reply(RawDocument reply) {
-        ParticipantReply participant =
-                new ParticipantReply(snapshotTime, !changes.isEmpty(), relocated, entryChanges.drain());
+        ParticipantReply participant = new ParticipantReply(
+                snapshotTime, !changes.isEmpty(), batch.isPresent() && !failed, relocated, entryChanges.drain());
         relocated = Optional.empty();
         RawDocument complete = routing.isPresent() ? participant.addTo(reply) : reply;
         if (complete.size() > largestReplyBytes) {

@@ -27,7 +27,6 @@ import io.ostraka.node.view.Selection;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.SnapshotPlacement;
 import io.ostraka.node.view.Snapshots;
-import io.ostraka.node.write.ChangeList;
 import io.ostraka.node.write.DocumentKeys;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.DocumentPreparer;
@@ -46,6 +45,7 @@ import io.ostraka.query.execute.Row;
 import io.ostraka.storage.KeyLookup;
 import java.util.ArrayList;
 import java.util.Arrays;
+import java.util.Comparator;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -94,11 +94,8 @@ public final class TransactionWriter {
     public InsertOutcome insert(Namespace namespace, List<RawDocument> documents) {
         boolean unread = isUnread(namespace);
         CollectionEntry collection = writable(namespace);
-        try (RetryableStatements retryable = new RetryableStatements(sessions, transaction, operation)) {
-            return unread
-                    ? insertUnread(collection, documents, retryable)
-                    : insertAll(collection, documents, retryable);
-        }
+        RetryableStatements retryable = transaction.retryable(sessions, operation);
+        return unread ? insertUnread(collection, documents, retryable) : insertAll(collection, documents, retryable);
     }
 
     /** Inserts entries of a global index, which are no statements of the client's write. Requires {@link #isUnread}. */
@@ -114,51 +111,78 @@ public final class TransactionWriter {
                 && transaction.snapshot().find(namespace).isPresent();
     }
 
-    private record Locked(RecordId id, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
+    private record Locked(
+            int position, RecordId id, RawDocument document, List<DocumentKeys> keys, Optional<byte[]> shardKey) {}
 
     /** Locks all documents and then checks them against the latest state, which costs half as much as checking each in two. */
     private InsertOutcome insertUnread(
             CollectionEntry collection, List<RawDocument> documents, RetryableStatements retryable) {
         List<Locked> batch = new ArrayList<>(documents.size());
         List<IndexKey> uniqueKeys = new ArrayList<>();
-        int position = 0;
-        try {
-            for (; position < documents.size(); position++) {
-                operation.checkAlive();
-                batch.add(lockNew(collection, documents.get(position), uniqueKeys));
-            }
-            ChangeList changes = transaction.changes();
-            changes.setCommand(operation);
-            try (Snapshot now = snapshots.open();
-                    UniqueCheck unique = UniqueCheck.of(now, collection)) {
-                unique.announce(uniqueKeys);
-                for (position = 0; position < batch.size(); position++) {
-                    Locked next = batch.get(position);
-                    checkOwned(collection, next.shardKey);
-                    unique.take(next.id, next.keys, List.of());
-                    retryable.begin(position);
-                    transaction.entryChanges().atPosition(position);
-                    changes.insert(collection, next.id, next.document, next.keys, true);
-                    next.shardKey.ifPresent(key -> checks.guard().wrote(collection, key, next.document.size()));
-                    retryable.record(position, () -> INSERTED);
+        List<WriteError> errors = new ArrayList<>();
+        for (int position = 0; position < documents.size(); position++) {
+            operation.checkAlive();
+            try {
+                batch.add(lockNew(collection, position, documents.get(position), uniqueKeys));
+            } catch (CommandException refused) {
+                if (!skip(position, refused, errors)) {
+                    return new InsertOutcome(position, Optional.empty(), errors);
                 }
             }
-            position = 0;
+        }
+        transaction.changes().setCommand(operation);
+        Optional<RawDocument> last = Optional.empty();
+        try (Snapshot now = snapshots.open();
+                UniqueCheck unique = UniqueCheck.of(now, collection)) {
+            unique.announce(uniqueKeys);
+            for (Locked next : batch) {
+                try {
+                    insertLocked(collection, next, unique, retryable);
+                    last = Optional.of(next.document);
+                } catch (CommandException refused) {
+                    if (!skip(next.position, refused, errors)) {
+                        return new InsertOutcome(next.position, Optional.empty(), errors);
+                    }
+                }
+            }
+        }
+        try {
             transaction.unit().checkDisk();
             transaction.markChanged(collection.uuid());
             transaction.deferChanges(collection.namespace());
         } catch (CommandException refused) {
-            if (endsStatement(refused)) {
-                throw refused;
-            }
-            transaction.fail();
-            return new InsertOutcome(position, Optional.empty(), List.of(new WriteError(position, refused)));
+            var _ = skip(0, refused, errors);
+            return new InsertOutcome(0, Optional.empty(), errors);
         }
-        retryable.store(collection);
-        return new InsertOutcome(batch.size(), Optional.of(batch.getLast().document), List.of());
+        errors.sort(Comparator.comparingInt(WriteError::index));
+        return new InsertOutcome(documents.size() - errors.size(), last, errors);
     }
 
-    private Locked lockNew(CollectionEntry collection, RawDocument given, List<IndexKey> uniqueKeys) {
+    /** Notes a document's error, and returns whether the transaction goes on. If it does not, that error is the only one. */
+    private boolean skip(int position, CommandException error, List<WriteError> errors) {
+        if (endsStatement(error)) {
+            throw error;
+        }
+        boolean survives = transaction.survives(error);
+        if (!survives) {
+            errors.clear();
+        }
+        errors.add(new WriteError(position, error));
+        return survives;
+    }
+
+    private void insertLocked(
+            CollectionEntry collection, Locked next, UniqueCheck unique, RetryableStatements retryable) {
+        checkOwned(collection, next.shardKey);
+        unique.take(next.id, next.keys, List.of());
+        retryable.begin(next.position);
+        transaction.beginStatement(next.position);
+        transaction.changes().insert(collection, next.id, next.document, next.keys, true);
+        next.shardKey.ifPresent(key -> checks.guard().wrote(collection, key, next.document.size()));
+        retryable.record(next.position, collection.namespace(), () -> INSERTED);
+    }
+
+    private Locked lockNew(CollectionEntry collection, int position, RawDocument given, List<IndexKey> uniqueKeys) {
         RawDocument document = preparer.prepare(collection, given).compact();
         preparer.validate(collection, document, operation);
         List<DocumentKeys> keys = transaction.unit().keys(collection, document);
@@ -171,7 +195,7 @@ public final class TransactionWriter {
             throw conflict(collection);
         }
         uniqueKeys.addAll(own);
-        return new Locked(id, document, keys, shardKey);
+        return new Locked(position, id, document, keys, shardKey);
     }
 
     private InsertOutcome insertAll(
@@ -182,9 +206,9 @@ public final class TransactionWriter {
             operation.checkAlive();
             try {
                 retryable.begin(inserted);
-                transaction.entryChanges().atPosition(inserted);
+                transaction.beginStatement(inserted);
                 last = Optional.of(insert(collection, document));
-                retryable.record(inserted, () -> INSERTED);
+                retryable.record(inserted, collection.namespace(), () -> INSERTED);
                 inserted++;
             } catch (CommandException refused) {
                 if (endsStatement(refused)) {
@@ -195,7 +219,6 @@ public final class TransactionWriter {
                 return new InsertOutcome(inserted, last, List.of(new WriteError(inserted, refused)));
             }
         }
-        retryable.store(collection);
         return new InsertOutcome(inserted, last, List.of());
     }
 
@@ -402,27 +425,21 @@ public final class TransactionWriter {
             Edit edit,
             Optional<Supplier<RawDocument>> upsert,
             Function<EditOutcome, RawDocument> result) {
-        return failing(() -> {
-            try (RetryableStatements retryable = new RetryableStatements(sessions, transaction, operation)) {
-                retryable.begin(0);
-                EditOutcome outcome = first(namespace, selection, edit, upsert);
-                if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
-                    retryable.record(0, () -> result.apply(outcome));
-                    retryable.store(transaction.snapshot().catalog().get(namespace));
-                }
-                return outcome;
-            }
-        });
-    }
-
-    /** Aborts the transaction on an error, even one that is reported as a write error. */
-    private <T> T failing(Supplier<T> write) {
         try {
-            return write.get();
+            RetryableStatements retryable = transaction.retryable(sessions, operation);
+            int position = transaction.position();
+            retryable.begin(position);
+            EditOutcome outcome = first(namespace, selection, edit, upsert);
+            if (outcome.modified() > 0 || outcome.upserted().isPresent()) {
+                retryable.record(position, namespace, () -> result.apply(outcome));
+            } else {
+                retryable.recordIdle(position, () -> result.apply(outcome));
+            }
+            return outcome;
         } catch (CommandException refused) {
-            // An overload ends the whole statement, which is repeated if it has changed nothing.
+            // An overload ends the whole command, which is repeated if it has changed nothing.
             if (!refused.isOverload()) {
-                transaction.fail();
+                var _ = transaction.survives(refused);
             }
             throw refused;
         }
@@ -459,7 +476,14 @@ public final class TransactionWriter {
     }
 
     public EditOutcome many(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {
-        return failing(() -> all(namespace, selection, edit, within));
+        try {
+            return all(namespace, selection, edit, within);
+        } catch (CommandException refused) {
+            if (!refused.isOverload()) {
+                transaction.fail();
+            }
+            throw refused;
+        }
     }
 
     private EditOutcome all(Namespace namespace, Selection selection, Edit edit, Optional<WriteScope> within) {

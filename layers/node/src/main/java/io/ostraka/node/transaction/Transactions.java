@@ -196,11 +196,7 @@ public final class Transactions {
     private RawDocument execute(Transaction transaction, Statement statement) {
         Operation operation = statement.operation();
         running.put(operation.id(), new Running(operation, transaction));
-        transaction.verifier().onStatement(operation);
-        transaction.changes().setTransactionStep(ParticipantOptions.step(operation));
-        if (ParticipantOptions.relocates(operation)) {
-            transaction.reportAsTransaction();
-        }
+        transaction.beginCommand(operation);
         int changesBefore = transaction.changes().soFar().size();
         boolean continues = false;
         try {
@@ -208,7 +204,8 @@ public final class Transactions {
                     () -> operation.writes().isRepeatable(false) && transaction.isUnchangedSince(changesBefore),
                     statement.body());
             operation.checkAlive();
-            continues = !transaction.hasFailed() && reply.find("writeErrors") == null;
+            transaction.storeResults();
+            continues = transaction.continuesAfter(reply);
             return transaction.reply(reply);
         } catch (CommandException error) {
             continues = operation.options().transaction() != Operation.InTransaction.STARTS
@@ -217,6 +214,7 @@ public final class Transactions {
             throw error;
         } finally {
             running.remove(operation.id());
+            transaction.endCommand();
             transaction.changes().completion().effects().moveTo(operation);
             transaction.markActive(operation.startedNanos(), clock.nanos());
             if (!continues) {

@@ -244,10 +244,13 @@ public record Selection(FindQuery query, DocumentTest test, RunContext context) 
     /** The plan by an index alone, where there is one. */
     public Optional<PlanNode> distinct(Snapshot snapshot, ReadableCollection collection, FieldPath path) {
         List<PlannedIndex> indexes = CollectionSource.indexes(collection);
+        FindQuery asked = queryOn(collection);
+        Optional<List<PlannedIndex>> allowed =
+                set(collection, indexes).or(() -> snapshot.plans().allowed(collection.ident(), asked, indexes));
         return Planner.distinct(
-                        queryOn(collection),
+                        allowed.isPresent() ? asked.unhinted() : asked,
                         path,
-                        set(collection, indexes).orElse(indexes),
+                        allowed.orElse(indexes),
                         snapshot.hasNoOrphans(collection) ? Optional.empty() : shardKey(collection),
                         context.limits())
                 .or(() -> ColumnPlanner.distinct(snapshot, collection, this, path));

@@ -239,7 +239,7 @@ public final class GlobalIndexChanges {
                 && Arrays.equals(key.keyOfStored(before.document), key.keyOfStored(after.document));
     }
 
-    /** Attributes the following changes to a document of an insert batch. */
+    /** Attributes the following changes to the statement at a position of its command. */
     public void atPosition(int next) {
         position = next;
     }

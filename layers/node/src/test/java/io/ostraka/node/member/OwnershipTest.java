@@ -442,7 +442,7 @@ class OwnershipTest {
         assertThat(insert).isNotDone();
         change(had -> had.release(range(0, 10)), DocumentSum.NONE);
         assertThat(insert.get(30, TimeUnit.SECONDS).inserted()).isEqualTo(1);
-        assertThat(test.member().sessions().hasRun(lsid, 2, 0, test.operation()))
+        assertThat(test.member().sessions().hasRun(lsid, 2, 0, 1, test.operation()))
                 .isTrue();
     }
 

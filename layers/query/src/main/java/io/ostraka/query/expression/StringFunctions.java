@@ -114,19 +114,22 @@ final class StringFunctions {
     }
 
     private static BsonValue concat(BsonValue[] arguments) {
-        StringBuilder all = new StringBuilder();
-        for (BsonValue value : arguments) {
+        String[] parts = new String[arguments.length];
+        long length = 0;
+        for (int i = 0; i < parts.length; i++) {
+            BsonValue value = arguments[i];
             if (Values.isNullish(value)) {
                 return BsonNull.VALUE;
             }
             if (!value.isString()) {
                 throw CONCAT_NEEDS_STRINGS.because("$concat only supports strings, not %s", Values.typeName(value));
             }
-            checkLength(
-                    "$concat", (long) all.length() + value.asString().getValue().length());
-            all.append(value.asString().getValue());
+            parts[i] = value.asString().getValue();
+            length += parts[i].length();
+            checkLength("$concat", length);
         }
-        return new BsonString(all.toString());
+        // This copies each character once, which matters to a $reduce that appends to a long string.
+        return new BsonString(String.join("", parts));
     }
 
     private static BsonValue indexOf(BsonValue[] arguments, boolean inBytes) {

@@ -116,7 +116,7 @@ public final class FilterCompiler {
             default -> {
                 CursorTest compiled = value(test, context);
                 int slot = slots.of(path.first());
-                yield row -> PathWalk.at(row.find(slot), path, 0, compiled);
+                yield row -> PathWalk.at(row.find(slot, path), path, 0, compiled);
             }
         };
     }

@@ -25,7 +25,7 @@ public final class WildcardBounds {
     private static final long MAX_REPEATED_PATH_LENGTH = 4 << 20;
 
     /** The part of the keys that holds the path. */
-    private static final FieldPath PATH = FieldPath.of("$_path");
+    public static final FieldPath PATH = FieldPath.of("$_path");
 
     /**
      * One way to see the index.

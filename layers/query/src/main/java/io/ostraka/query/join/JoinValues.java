@@ -29,7 +29,7 @@ final class JoinValues {
     static Function<PipelineRow, List<BsonValue>> local(FieldPath path, Slots slots) {
         int slot = slots.of(path.first());
         return row -> {
-            List<BsonValue> values = below(row.find(slot), path);
+            List<BsonValue> values = below(row.find(slot, path), path);
             return values.isEmpty() ? List.of(BsonNull.VALUE) : values;
         };
     }

@@ -7,6 +7,7 @@ import static io.ostraka.core.error.ErrorCode.NEW_ROOT_NOT_OBJECT;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
 import io.ostraka.query.filter.Filter;
@@ -48,6 +49,7 @@ import java.util.function.Predicate;
 import java.util.function.Supplier;
 import java.util.function.UnaryOperator;
 import java.util.random.RandomGenerator;
+import org.bson.BsonDocument;
 import org.bson.BsonDouble;
 import org.bson.BsonValue;
 
@@ -166,11 +168,11 @@ final class StageStreams {
 
     private static DocumentStream replacingRoot(RowStream rows, Stage.ReplaceRoot root, RunContext context) {
         Evaluator newRoot = new Evaluator(root.newRoot(), rows.slots(), context);
-        return new Over(rows) {
+        return new RowStream(new Slots(), rows) {
             @Override
-            public RawDocument next() {
+            public PipelineRow nextRow() {
                 PipelineRow row = rows.nextRow();
-                return row == null ? null : newRoot(newRoot.view(row), row, context);
+                return row == null ? null : newRoot(newRoot.view(row), row, slots(), context);
             }
         };
     }
@@ -295,7 +297,7 @@ final class StageStreams {
         }
     }
 
-    private static RawDocument newRoot(BsonValue value, PipelineRow row, RunContext context) {
+    private static PipelineRow newRoot(BsonValue value, PipelineRow row, Slots slots, RunContext context) {
         if (!value.isDocument()) {
             throw NEW_ROOT_NOT_OBJECT.because(
                     "'newRoot' expression must evaluate to an object, but resulting value was: %s. Type of resulting"
@@ -305,7 +307,11 @@ final class StageStreams {
         try (OperatorMemory memory = new OperatorMemory("$replaceRoot", context)) {
             ValueSize size = new ValueSize("$replaceRoot").add(value);
             memory.hold(size.heapBytes() + OperatorMemory.ENCODING_COPIES * size.bytes());
-            return RawDocument.of(value.asDocument()).withMetadata(row.metadata());
+            BsonDocument fields =
+                    row.sharesValues() && size.isMostlyShared() ? Views.shallowCopy(value.asDocument()) : null;
+            return fields == null
+                    ? new PipelineRow(slots, RawDocument.of(value.asDocument()).withMetadata(row.metadata()))
+                    : PipelineRow.sharing(slots, fields, row.metadata());
         }
     }
 

@@ -5,6 +5,7 @@ import static java.util.Objects.requireNonNull;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
@@ -13,8 +14,10 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.Stage;
 import java.util.function.BooleanSupplier;
+import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -66,7 +69,7 @@ final class UnwindStream extends RowStream {
             if (row == null) {
                 return null;
             }
-            RawCursor found = row.find(slot);
+            RawCursor found = row.find(slot, unwind.path());
             for (int i = 1; i < unwind.path().length() && found != null; i++) {
                 found = found.isDocument() ? found.document().find(unwind.path().part(i)) : null;
             }
@@ -91,6 +94,14 @@ final class UnwindStream extends RowStream {
     /** Replaces the array by one element, or removes it. */
     private PipelineRow replaced(PipelineRow row, @Nullable RawCursor element) {
         if (unwind.path().length() > 1) {
+            long siblingBytes = row.sizeOf(slot) - arrayBytes;
+            BsonDocument shared = siblingBytes >= Views.LARGE_BYTES && element != null && Views.keepsBytes(element)
+                    ? withElement(row.get(slot).asDocument(), 1, Views.of(element))
+                    : null;
+            if (shared != null && element != null) {
+                row.set(slot, shared, siblingBytes + element.valueSize());
+                return row;
+            }
             RawCursor outer = requireNonNull(row.find(slot));
             // Each element of a large array must not take as much memory as all of them.
             RawBuilder out =
@@ -103,6 +114,18 @@ final class UnwindStream extends RowStream {
             row.remove(slot);
         }
         return row;
+    }
+
+    /** Returns a document that shares the array's siblings with the other rows, or null if it must be encoded. */
+    private @Nullable BsonDocument withElement(BsonDocument level, int part, BsonValue element) {
+        BsonDocument copy = Views.shallowCopy(level);
+        if (copy == null) {
+            return null;
+        }
+        String name = unwind.path().part(part);
+        BsonValue value =
+                part == unwind.path().length() - 1 ? element : withElement(copy.getDocument(name), part + 1, element);
+        return value == null ? null : copy.append(name, value);
     }
 
     private void writeReplaced(RawBuilder out, RawDocument level, int part, @Nullable RawCursor element) {

@@ -68,13 +68,7 @@ final class IndexCandidates {
         return switch (index.definition().method()) {
             case AccessMethod.Ordered _ -> ordered(index);
             case AccessMethod.Placement _ -> List.of(); // its keys do not say what documents hold
-            case AccessMethod.Wildcard _ when !hasOrderOf(index) -> List.of();
-            case AccessMethod.Wildcard wildcard ->
-                WildcardBounds.of(index.definition(), wildcard, bounded, index.multikey(), limits.scanRangesMax())
-                        .stream()
-                        .map(each -> new Candidate(
-                                index, each.bounds(), each.multikey(), direction(each.bounds(), each.multikey())))
-                        .toList();
+            case AccessMethod.Wildcard wildcard -> wildcard(index, wildcard);
             case AccessMethod.Planar _, AccessMethod.Sphere _ -> {
                 IndexBounds bounds = boundsOfPlaces(index);
                 boolean asked = false;
@@ -98,6 +92,31 @@ final class IndexCandidates {
         };
     }
 
+    private List<Candidate> wildcard(PlannedIndex index, AccessMethod.Wildcard method) {
+        List<Candidate> all = new ArrayList<>();
+        for (WildcardBounds.Expanded each :
+                WildcardBounds.of(index.definition(), method, bounded, index.multikey(), limits.scanRangesMax())) {
+            if (hasOrderOf(index)) {
+                all.add(new Candidate(
+                        index, each.bounds(), each.multikey(), direction(each.bounds(), each.multikey())));
+            } else if (valuesIgnoreCollation(each.bounds())) {
+                all.add(ofOtherCollation(index, each.bounds(), each.multikey()));
+            }
+        }
+        return all;
+    }
+
+    /** The paths in the keys of a wildcard index are strings too, but no collation applies to them. */
+    private static boolean valuesIgnoreCollation(IndexBounds bounds) {
+        for (int i = 0; i < bounds.over().size(); i++) {
+            if (!bounds.over().get(i).path().equals(WildcardBounds.PATH)
+                    && !ignoresCollation(bounds.fields().get(i))) {
+                return false;
+            }
+        }
+        return true;
+    }
+
     /** Returns the likeliest way to use an ordered index. */
     Candidate candidate(PlannedIndex index) {
         return ordered(index).getFirst();
@@ -110,21 +129,21 @@ final class IndexCandidates {
             all.add(
                     hasOrderOf(index)
                             ? new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey()))
-                            : ofOtherCollation(index, withoutText(index, bounds)));
+                            : ofOtherCollation(index, withoutText(index, bounds), index.multikey()));
         }
         return all;
     }
 
     /** Such an index gives the order only if the filter excludes strings from the sorted fields. */
-    private Candidate ofOtherCollation(PlannedIndex index, IndexBounds bounds) {
-        Candidate unsorted = new Candidate(index, bounds, index.multikey(), Candidate.Direction.UNSORTED);
+    private Candidate ofOtherCollation(PlannedIndex index, IndexBounds bounds, long multikey) {
+        Candidate unsorted = new Candidate(index, bounds, multikey, Candidate.Direction.UNSORTED);
         boolean ordered = query.sort().parts().stream()
                 .mapToInt(part -> unsorted.positionOf(part.path()))
                 .allMatch(at -> at >= 0
                         && COLLATED_TYPES.stream()
                                 .allMatch(type ->
                                         bounds.fields().get(at).intersect(type).isNone()));
-        return ordered ? new Candidate(index, bounds, index.multikey(), direction(bounds, index.multikey())) : unsorted;
+        return ordered ? new Candidate(index, bounds, multikey, direction(bounds, multikey)) : unsorted;
     }
 
     /** Removes the bounds that involve strings, for an index with another collation. */
@@ -276,7 +295,8 @@ final class IndexCandidates {
         }
         IndexBounds free = bounds;
         for (int i = 0; i < bounds.over().size(); i++) {
-            if (!bounds.over().get(i).isGeo()) {
+            if (!bounds.over().get(i).isGeo()
+                    && !ignoresCollation(bounds.fields().get(i))) {
                 free = free.with(i, Intervals.ALL, limits.scanRangesMax()); // its strings are in another order
             }
         }
@@ -287,7 +307,8 @@ final class IndexCandidates {
     private boolean reachesWords(IndexBounds bounds, PlannedIndex index) {
         int words = 0;
         while (bounds.over().get(words).kind() != IndexField.Kind.TEXT) {
-            if (!bounds.fields().get(words).isPoint() || !hasOrderOf(index)) {
+            Intervals values = bounds.fields().get(words);
+            if (!values.isPoint() || !(hasOrderOf(index) || ignoresCollation(values))) {
                 return false;
             }
             words++;

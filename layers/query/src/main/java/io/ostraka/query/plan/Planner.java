@@ -121,15 +121,16 @@ public final class Planner {
             List<PlannedIndex> indexes,
             Optional<List<IndexField>> shardKey,
             QueryLimits limits) {
-        boolean hinted = query.hint().filter(hint -> !hint.isEmpty()).isPresent();
-        if (hinted || path.hasIndex()) {
+        Optional<RawDocument> hint = query.hint().filter(given -> !given.isEmpty());
+        if (path.hasIndex() || (hint.isPresent() && "$natural".equals(hint.get().firstName()))) {
             return Optional.empty();
         }
         if (TextFilters.isIn(query.filter()) || GeoTests.near(query.filter()).isPresent()) {
             return Optional.empty();
         }
         Planner planner = new Planner(query, indexes, Optional.empty(), limits);
-        return indexes.stream()
+        List<PlannedIndex> allowed = hint.isPresent() ? List.of(planner.candidates.hinted(hint.get())) : indexes;
+        return allowed.stream()
                 .filter(index ->
                         (index.definition().isOrdered() || index.definition().method() instanceof AccessMethod.Wildcard)
                                 && planner.candidates.hasOrderOf(index)

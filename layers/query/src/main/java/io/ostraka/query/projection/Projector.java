@@ -4,6 +4,7 @@ import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.memory.MemoryAccount;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Evaluator;
@@ -23,6 +24,7 @@ import java.util.ArrayList;
 import java.util.BitSet;
 import java.util.List;
 import java.util.Map;
+import org.bson.BsonDocument;
 import org.bson.BsonNumber;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
@@ -99,7 +101,7 @@ public final class Projector {
                 case Branch inner -> {
                     Level below = prepare(inner, new Slots(), path.append(name).append('.'), filter);
                     computes |= below.computes;
-                    yield (row, run) -> run.branch(name, row.find(slot), below);
+                    yield (row, run) -> run.branch(name, row, slot, below);
                 }
             };
             path.setLength(outer);
@@ -197,7 +199,10 @@ public final class Projector {
                     computedBytes += sizes[i];
                     memory.holdIfLarge(OperatorMemory.ENCODING_COPIES * computedBytes);
                     // Decoded values take many times their encoded size, so a row holds only small ones.
-                    if (!(value instanceof EncodedValue) && root.size() + computedBytes > MemoryAccount.EXEMPT_BYTES) {
+                    if (!(value instanceof EncodedValue)
+                            && root.size() + computedBytes > MemoryAccount.EXEMPT_BYTES
+                            && !(root.sharesValues()
+                                    && new ValueSize("An expression").add(value).isMostlyShared())) {
                         RawCursor encoded = RawCursor.of(value);
                         computedBytes += encoded.valueSize() - sizes[i];
                         values[i] = encoded;
@@ -233,7 +238,18 @@ public final class Projector {
             return value instanceof EncodedValue view ? view.raw().size() : bytes;
         }
 
-        private @Nullable Object branch(String name, @Nullable RawCursor field, Level below) {
+        private @Nullable Object branch(String name, PipelineRow row, int slot, Level below) {
+            if (row.sharesValues()
+                    && row.sizeOf(slot) >= Views.LARGE_BYTES
+                    && row.get(slot) instanceof BsonDocument large) {
+                BsonDocument fields = Views.shallowCopy(large);
+                if (fields != null) {
+                    PipelineRow inner = PipelineRow.sharing(below.slots, fields, RawDocument.EMPTY);
+                    change(inner, below);
+                    return inner.whole();
+                }
+            }
+            RawCursor field = row.find(slot);
             if (!reaches(field, below)) {
                 return keepsOthers ? null : Values.MISSING;
             }

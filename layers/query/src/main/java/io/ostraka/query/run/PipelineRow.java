@@ -8,9 +8,14 @@ import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Views;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.value.ValueSize;
 import io.ostraka.query.value.Values;
 import java.util.BitSet;
+import java.util.HashMap;
+import java.util.Map;
+import org.bson.BsonDocument;
+import org.bson.BsonNull;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -74,6 +79,15 @@ public final class PipelineRow {
     private int nextSequence;
     private long addedBytes;
 
+    /** Whether other rows carry the same large values, as after {@code $unwind}. Copying those for each row would take quadratic time. */
+    private boolean sharesValues;
+
+    /** Whether {@link #sharing} has created the row. */
+    private boolean computed;
+
+    /** The large values of a computed document that have no slot. The stored document has nulls in their places. */
+    private Map<String, Change> carried = Map.of();
+
     /** The view of all fields, until the next change. */
     private @Nullable BsonValue whole;
 
@@ -95,6 +109,42 @@ public final class PipelineRow {
         dropsOthers = other.dropsOthers;
         nextSequence = other.nextSequence;
         addedBytes = other.addedBytes;
+        carried = other.carried;
+        computed = other.computed;
+        sharesValues = true;
+    }
+
+    /** Returns a row for a decoded document, without encoding its large values. */
+    public static PipelineRow sharing(Slots slots, BsonDocument document, RawDocument metadata) {
+        RawBuilder small = new RawBuilder();
+        Map<String, Change> large = new HashMap<>();
+        for (Map.Entry<String, BsonValue> field : document.entrySet()) {
+            BsonValue value = field.getValue();
+            ValueSize size = new ValueSize("A computed document").add(value);
+            if (size.isMostlyShared()) {
+                large.put(field.getKey(), new Change(null, value, size.heapBytes(), 0, true));
+            }
+            small.put(field.getKey(), size.isMostlyShared() ? BsonNull.VALUE : value);
+        }
+        PipelineRow row = new PipelineRow(slots, small.build().withMetadata(metadata));
+        row.sharesValues = true;
+        row.computed = true;
+        row.carried = new HashMap<>();
+        var _ = row.changes();
+        large.forEach((name, change) -> {
+            int slot = slots.find(name);
+            if (slot >= 0) {
+                row.set(slot, requireNonNull(change.decoded), change.bytes);
+            } else {
+                row.carried.put(name, change);
+                row.addedBytes += change.bytes;
+            }
+        });
+        return row;
+    }
+
+    public boolean sharesValues() {
+        return sharesValues;
     }
 
     public RawDocument metadata() {
@@ -141,6 +191,43 @@ public final class PipelineRow {
         return found[slot];
     }
 
+    /** Like {@link #find(int)} for the field that a path starts with, but a computed document may have only the fields on that path. */
+    public @Nullable RawCursor find(int slot, FieldPath path) {
+        Change change = changeOf(slot);
+        if (change == null
+                || change.encoded != null
+                || change.bytes < Views.LARGE_BYTES
+                || path.length() == 1
+                || !(change.decoded instanceof BsonDocument document)) {
+            return find(slot);
+        }
+        RawBuilder out = new RawBuilder().openDocument("");
+        writePath(out, document, path, 1);
+        return out.buildValue();
+    }
+
+    private static void writePath(RawBuilder out, BsonDocument level, FieldPath path, int part) {
+        String name = path.part(part);
+        BsonValue next = level.get(name);
+        if (next instanceof BsonDocument inner && part < path.length() - 1) {
+            writePath(out.openDocument(name), inner, path, part + 1);
+        } else if (next != null && level instanceof EncodedValue view) {
+            out.element(view.raw().find(name));
+        } else if (next != null) {
+            out.put(name, next);
+        }
+    }
+
+    /** Estimates the encoded size of a field's value. */
+    public long sizeOf(int slot) {
+        Change change = changeOf(slot);
+        if (change != null) {
+            return change.bytes;
+        }
+        RawCursor field = find(slot);
+        return field == null ? 0 : field.valueSize();
+    }
+
     /** Returns a field's value, which may be missing. Documents and arrays are {@link Views}. */
     public BsonValue get(int slot) {
         Change change = changeOf(slot);
@@ -165,17 +252,59 @@ public final class PipelineRow {
         return change != null && change.encoded == null;
     }
 
-    /** Returns a view of the whole document, for which a changed row is encoded. */
+    /** Returns the whole document, which must not be changed. A changed row is encoded, unless it shares large values. */
     public BsonValue whole() {
+        if (whole == null && sharesValues && size() >= Views.LARGE_BYTES) {
+            whole = decodeFields();
+        }
         if (whole == null) {
             whole = Views.of(encode());
         }
         return whole;
     }
 
+    /** Returns the fields in the order of {@link #writeTo}, or null if they must be encoded. */
+    private @Nullable BsonDocument decodeFields() {
+        @Nullable BsonValue[] values = decoded();
+        if (values[found.length] == null) {
+            values[found.length] = Views.of(stored);
+        }
+        BsonDocument base = requireNonNull(values[found.length]).asDocument();
+        // A computed document has no repeated names, and is small without the values that it carries.
+        BsonDocument fields = computed ? base : Views.shallowCopy(base);
+        if (fields == null || changes == null) {
+            return changes == null ? base : null;
+        }
+        for (Change change : changes) {
+            if (change != null && change.encoded != null && !Views.keepsBytes(change.encoded)) {
+                return null;
+            }
+        }
+        BsonDocument document = new BsonDocument();
+        boolean[] placed = new boolean[changes.length];
+        for (Map.Entry<String, BsonValue> field : fields.entrySet()) {
+            int slot = slots.find(field.getKey());
+            Change change = slot < 0 ? null : changeOf(slot);
+            if (change == null && (slot >= 0 || !dropsOthers)) {
+                Change large = carried.get(field.getKey());
+                document.put(field.getKey(), large == null ? field.getValue() : requireNonNull(large.decoded));
+            } else if (change != null && change.inPlace) {
+                document.put(field.getKey(), get(slot));
+                placed[slot] = true;
+            }
+        }
+        for (int entry : appended(placed)) {
+            if (entry > 0) {
+                document.put(slots.name(entry - 1), get(entry - 1));
+            }
+        }
+        return document;
+    }
+
+    /** The last element is the view of the stored document. */
     private @Nullable BsonValue[] decoded() {
         if (decoded == null) {
-            decoded = new BsonValue[found.length];
+            decoded = new BsonValue[found.length + 1];
         }
         return decoded;
     }
@@ -259,7 +388,10 @@ public final class PipelineRow {
             int slot = slots.find(field);
             Change change = slot < 0 ? null : changes[slot];
             if (change == null) {
-                if (slot >= 0 || !dropsOthers) {
+                Change large = carried.isEmpty() ? null : carried.get(field.name());
+                if (large != null && !dropsOthers) {
+                    large.writeTo(out, field.name());
+                } else if (slot >= 0 || !dropsOthers) {
                     out.element(field);
                 }
             } else if (change.inPlace) {
@@ -271,18 +403,23 @@ public final class PipelineRow {
                 placed[slot] = true;
             }
         }
-        int[] appended = new int[nextSequence];
-        for (int slot = 0; slot < changes.length; slot++) {
-            Change change = changes[slot];
-            if (change != null && !placed[slot] && (change.encoded != null || change.decoded != null)) {
-                appended[change.sequence] = slot + 1;
-            }
-        }
-        for (int entry : appended) {
+        for (int entry : appended(placed)) {
             if (entry > 0) {
                 requireNonNull(changes[entry - 1]).writeTo(out, slots.name(entry - 1));
             }
         }
+    }
+
+    /** Returns one more than the slot of each field that follows the stored ones, in order and among zeros. */
+    private int[] appended(boolean[] placed) {
+        int[] appended = new int[nextSequence];
+        for (int slot = 0; slot < placed.length; slot++) {
+            Change change = changeOf(slot);
+            if (change != null && !placed[slot] && (change.encoded != null || change.decoded != null)) {
+                appended[change.sequence] = slot + 1;
+            }
+        }
+        return appended;
     }
 
     /** Fails with {@code BSONObjectTooLarge} if a document is too large to pass between stages. */

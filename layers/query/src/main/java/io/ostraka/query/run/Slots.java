@@ -65,10 +65,15 @@ public final class Slots {
         return names.get(slot);
     }
 
+    /** Returns the slot of a name, or -1. */
+    int find(String name) {
+        return numbers.getOrDefault(name, -1);
+    }
+
     /** Returns the slot of a stored field, or -1. */
     int find(RawCursor field) {
         if (decodesNames) {
-            return numbers.getOrDefault(field.name(), -1);
+            return find(field.name());
         }
         byte[] bytes = field.array();
         int start = field.nameOffset();

@@ -147,7 +147,8 @@ public record SortPattern(List<Part> parts) {
     public Function<PipelineRow, KeyString> keys(Slots slots, Collation collation) {
         int[] fields =
                 parts.stream().mapToInt(part -> slots.of(part.path.first())).toArray();
-        return row -> keyOf(SortValues.of(parts, i -> row.find(fields[i]), row.metadata(), row::encode, collation));
+        return row -> keyOf(SortValues.of(
+                parts, i -> row.find(fields[i], parts.get(i).path()), row.metadata(), row::encode, collation));
     }
 
     private KeyString keyOf(RawCursor[] values) {

@@ -5,7 +5,6 @@ import static io.ostraka.core.error.ErrorCode.OVERFLOW;
 
 import io.ostraka.core.bson.EncodedValue;
 import io.ostraka.core.bson.RawCursor;
-import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Views;
 import java.util.Map;
 import org.bson.BsonArray;
@@ -28,6 +27,7 @@ public final class ValueSize {
     private static final int OBJECT_OVERHEAD = 48;
     private static final int FIELD_OVERHEAD = 88;
     private static final int DOCUMENT_OVERHEAD = 136;
+    private static final int SHARED_FACTOR = 2;
 
     /** An array that is not modified after it was measured, so measuring it again takes constant time. */
     private static final class MeasuredArray extends BsonArray {
@@ -42,6 +42,7 @@ public final class ValueSize {
     private final String operator;
     private long bytes;
     private long overhead;
+    private long shared;
     private int depth;
 
     /** Creates an empty estimate. Errors name the operator. */
@@ -80,16 +81,9 @@ public final class ValueSize {
         return this;
     }
 
-    private long encodedBytes(RawDocument container, boolean array, int level) {
-        descendTo(level + 1);
-        long total = VALUE_BYTES;
-        for (RawCursor element = container.cursor(); element.next(); ) {
-            total += array ? 0 : element.nameLength();
-            total += element.isDocument() || element.isArray()
-                    ? encodedBytes(element.document(), element.isArray(), level + 1)
-                    : Math.max(VALUE_BYTES, (long) element.valueSize() + VALUE_BYTES - Long.BYTES);
-        }
-        return total;
+    /** Whether the values consist mostly of large views and strings, so that encoding them would copy much and save little heap. */
+    public boolean isMostlyShared() {
+        return shared > SHARED_FACTOR * (heapBytes() - shared);
     }
 
     /** Subtracts a value that was added earlier. */
@@ -100,6 +94,7 @@ public final class ValueSize {
     public ValueSize clear() {
         bytes = 0;
         overhead = 0;
+        shared = 0;
         depth = 0;
         return this;
     }
@@ -124,15 +119,17 @@ public final class ValueSize {
         }
         if (value instanceof EncodedValue view) {
             // A view counts towards the limits about as it would when decoded.
-            long counted = encodedBytes(view.raw(), value.isArray(), level);
+            descendTo(level + view.extent().depth());
+            long counted = view.extent().decodedBytes();
+            share(sign, view.raw().size());
             grow(sign * counted, sign * (view.raw().size() + Views.OVERHEAD_BYTES - counted));
             return;
         }
         grow(sign * VALUE_BYTES, sign * VALUE_OVERHEAD);
         switch (value.getBsonType()) {
             case INT32, INT64, DOUBLE, DATE_TIME, TIMESTAMP, BOOLEAN, NULL, UNDEFINED -> {}
-            case STRING -> grow(sign * value.asString().getValue().length(), sign * OBJECT_OVERHEAD);
-            case BINARY -> grow(sign * value.asBinary().getData().length, sign * OBJECT_OVERHEAD);
+            case STRING -> countBytes(sign, value.asString().getValue().length());
+            case BINARY -> countBytes(sign, value.asBinary().getData().length);
             case OBJECT_ID, DECIMAL128 -> grow(0, sign * OBJECT_OVERHEAD);
             case ARRAY -> {
                 descendTo(level + 1);
@@ -151,6 +148,15 @@ public final class ValueSize {
             }
             default -> grow(sign * RawCursor.of(value).valueSize(), sign * OBJECT_OVERHEAD);
         }
+    }
+
+    private void countBytes(long sign, int length) {
+        share(sign, length);
+        grow(sign * length, sign * OBJECT_OVERHEAD);
+    }
+
+    private void share(long sign, int length) {
+        shared += length >= Views.LARGE_BYTES ? sign * length : 0;
     }
 
     private void descendTo(int level) {

@@ -120,7 +120,7 @@ final class WriteCommands {
 
         @Override
         public RawDocument run(BulkWriteRequest request, Operation operation) {
-            BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
+            BulkWriteResults results = BulkWriteResults.of(request, this::run, writes.combiner(), operation);
             BatchReply batch = BatchReply.first(
                     BulkWriteRequest.NAMESPACE, request.batchSize().orElse(FindRequest.FIRST_BATCH));
             return results.reply(rows -> cursors.open(

@@ -103,10 +103,13 @@ public final class PlanExecutor {
     }
 
     /** Plans one write statement. The caller handles stale routing, because a batch retries only some statements. */
-    public RouterPlan planWrite(Routing routing, RouterQuery.Write write, RawDocument filter, Operation operation) {
-        RouterPlan plan = planner(operation).plan(routing, write);
+    public RouterPlan planWrite(Routing routing, RouterQuery.Write write, Operation operation) {
+        return planner(operation).plan(routing, write);
+    }
+
+    /** Reports the plan of a write statement that is about to run, if it is a broadcast. */
+    public void reportWrite(RouterPlan plan, RawDocument filter, Operation operation) {
         reportBroadcast(plan.selection(), Optional.of(filter), operation);
-        return plan;
     }
 
     /** Returns those shards of a write's plan that its global index names, now or at a time. Without an index, returns all. */

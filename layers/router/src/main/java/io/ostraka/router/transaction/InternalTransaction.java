@@ -1,7 +1,11 @@
 package io.ostraka.router.transaction;
 
+import io.ostraka.command.transaction.StatementBatch;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.ShardId;
+import java.util.List;
+import java.util.Map;
 import java.util.concurrent.CompletableFuture;
 import org.jspecify.annotations.NullMarked;
 
@@ -32,6 +36,11 @@ public final class InternalTransaction implements AutoCloseable {
     /** Declares that several shards will lock existing documents at once. Queuing for those locks could deadlock. */
     public void markLocksInParallel() {
         transaction.markLocksInParallel();
+    }
+
+    /** Declares a {@link StatementBatch}, with the steps of each shard's statements. */
+    public void markBatch(boolean ordered, Map<ShardId, List<Integer>> steps) {
+        transaction.markBatch(ordered, steps);
     }
 
     /** Commits with the client's write concern. After an error the outcome is unknown, unless {@link #isAborted}. */

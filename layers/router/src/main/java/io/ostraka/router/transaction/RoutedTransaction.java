@@ -3,6 +3,7 @@ package io.ostraka.router.transaction;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.transaction.ParticipantOptions;
 import io.ostraka.command.transaction.ParticipantReply;
+import io.ostraka.command.transaction.StatementBatch;
 import io.ostraka.command.transaction.TransactionId;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
@@ -14,6 +15,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Timeouts;
 import java.util.LinkedHashSet;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
@@ -50,6 +52,8 @@ public final class RoutedTransaction {
 
     private boolean locksInParallel;
     private boolean relocates;
+    private Optional<StatementBatch> batch = Optional.empty();
+    private Map<ShardId, List<Integer>> batchSteps = Map.of();
     private int steps;
     /** The groups of entry changes that shards have requested and the router has not applied. */
     private int unappliedEntries;
@@ -149,6 +153,19 @@ public final class RoutedTransaction {
         locksInParallel = true;
     }
 
+    synchronized void markBatch(boolean ordered, Map<ShardId, List<Integer>> stepsByShard) {
+        batch = Optional.of(new StatementBatch(ordered, List.of()));
+        batchSteps = stepsByShard;
+    }
+
+    /** Only a shard's first request has statements of the client. */
+    private Optional<StatementBatch> batchFor(ShardId shard) {
+        List<Integer> own = participants.contains(shard) ? null : batchSteps.get(shard);
+        return own == null
+                ? batch
+                : Optional.of(new StatementBatch(batch.orElseThrow().ordered(), own));
+    }
+
     /** Adds a shard as a participant, and returns the command as a statement for it. */
     public synchronized RawDocument statementFor(ShardId shard, String database, RawDocument command, long nowNanos) {
         checkOpen();
@@ -161,7 +178,12 @@ public final class RoutedTransaction {
                 ? OptionalLong.of(nowNanos - unverifiedNanos.getAsLong())
                 : OptionalLong.empty();
         options.addTo(
-                id.addTo(statement), ++steps, isInternal() && !locksInParallel && writers.isEmpty(), relocates, age);
+                id.addTo(statement),
+                ++steps,
+                isInternal() && !locksInParallel && writers.isEmpty(),
+                relocates,
+                age,
+                batchFor(shard));
         if (participants.add(shard)) {
             statement.put("startTransaction", true);
         }
@@ -192,7 +214,7 @@ public final class RoutedTransaction {
             fixTime(status.time());
         }
         unappliedEntries += status.entryChanges().size();
-        hasWriteError |= reply.find("writeErrors") != null;
+        hasWriteError |= reply.find("writeErrors") != null && !status.batched();
         if (status.wrote()) {
             writers.add(shard);
         }

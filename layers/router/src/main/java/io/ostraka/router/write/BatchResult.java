@@ -52,10 +52,6 @@ final class BatchResult {
         }
     }
 
-    void addMatched(long count) {
-        matched += count;
-    }
-
     long matched() {
         return matched;
     }

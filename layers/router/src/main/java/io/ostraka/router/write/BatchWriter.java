@@ -50,8 +50,7 @@ public final class BatchWriter {
     private CommandException stale;
     private final StaleAttempts staleAttempts;
     private final ConflictBackoff backoff;
-    private final OrderedInserts inserts;
-    private final IndexedInserts indexedInserts;
+    private final WindowWriter windows;
     private final UpsertedIds upsertedIds;
     private final Map<Integer, CrossShardStatement> crossShard = new HashMap<>();
     private int refreshes;
@@ -84,8 +83,12 @@ public final class BatchWriter {
         this.result = new BatchResult(counts);
         staleAttempts = new StaleAttempts(operation);
         backoff = new ConflictBackoff(services, namespace, operation);
-        inserts = new OrderedInserts(services, this::route, operation);
-        indexedInserts = new IndexedInserts(services, this::route, operation);
+        windows = new WindowWriter(
+                services,
+                new WindowWriter.Batch(statements, pending, result, asked),
+                ordered,
+                this::request,
+                operation);
         upsertedIds = new UpsertedIds(services.gather(), statements::upsert, operation);
         for (int i = 0; i < statements.size(); i++) {
             pending.add(i);
@@ -111,12 +114,13 @@ public final class BatchWriter {
             operation.checkAlive();
             stale = null;
             int before = pending.size();
-            // In a transaction any error discards all inserts, so they need no order between shards.
-            if ((!ordered && !insertsEntries())
-                    || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {
-                all();
-            } else if (!insertTogether()) {
-                next();
+            if (!writeWindow()) {
+                // In a transaction any error discards all inserts, so they need no order between shards.
+                if (!ordered || (operation.isInTransaction() && kind() == TargetCounters.Kind.INSERT)) {
+                    all(windows.end(routing));
+                } else {
+                    next(windows.end(routing));
+                }
             }
             if (pending.size() < before) {
                 backoff.close();
@@ -133,15 +137,6 @@ public final class BatchWriter {
         return result.toReply();
     }
 
-    /** Whether the pending documents are inserted in internal transactions, which take consecutive ones. */
-    private boolean insertsEntries() {
-        return (!routing.globalIndexes().isEmpty()
-                        || (statements.insertsChosenId() && !routing.idIndexes().isEmpty()))
-                && kind() == TargetCounters.Kind.INSERT
-                && !operation.isInTransaction()
-                && pending.size() == statements.size() - pending.first();
-    }
-
     private boolean mayWriteEntries() {
         return !routing.globalIndexes().isEmpty()
                 || (!routing.idIndexes().isEmpty()
@@ -152,35 +147,17 @@ public final class BatchWriter {
         return operation.isInTransaction() && result.hasErrors();
     }
 
-    /** Returns whether the next documents of an ordered insert were sent to their shards in parallel. */
-    private boolean insertTogether() {
-        if (kind() != TargetCounters.Kind.INSERT || !routing.isSharded()) {
-            return false;
-        }
-        int first = pending.first();
+    private boolean writeWindow() {
         try {
-            Optional<InsertTransaction.Inserted> inserted = insertsEntries()
-                    ? indexedInserts.insert(first, statements.size(), routing)
-                    : inserts.insert(first, statements.size(), routing);
-            inserted.ifPresent(prefix -> {
-                result.add(prefix.reply());
-                result.addMatched(prefix.count());
-                asked.addAll(prefix.shards());
-                pending.headSet(first + prefix.count()).clear();
-            });
-            return inserted.isPresent();
+            return windows.writeNext(routing, ordered && !shardsInParallel);
         } catch (CommandException unknown) {
-            // A write error would claim that the documents after it were not inserted.
+            // A write error would claim that the statements after it have not run.
             throw ErrorCode.location(unknown.number(), "%s", unknown.getMessage());
         }
     }
 
     private TargetCounters.Kind kind() {
-        return switch (statements.field()) {
-            case "documents" -> TargetCounters.Kind.INSERT;
-            case "updates" -> TargetCounters.Kind.UPDATE;
-            default -> TargetCounters.Kind.DELETE;
-        };
+        return statements.kind();
     }
 
     private List<ShardAnswer> ask(List<ShardRequest> requests) {
@@ -210,15 +187,16 @@ public final class BatchWriter {
     }
 
     /** Sends the next run of statements that go to the same shard, or each to one shard if those may work in parallel. */
-    private void next() {
+    private void next(int end) {
         int first = pending.first();
         switch (route(first)) {
             case Route.One one -> {
                 Map<ShardId, ShardBatch> run = new LinkedHashMap<>();
-                boolean goesOn = add(run, first, one) && !insertsEntries();
+                boolean goesOn = add(run, first, one);
                 int length = 1;
                 for (Integer index = pending.higher(first); index != null && goesOn; index = pending.higher(index)) {
-                    goesOn = ((routing.globalIndexes().isEmpty() && !shardStopped) || length++ < INDEXED_RUN_LENGTH)
+                    goesOn = index < end
+                            && ((routing.globalIndexes().isEmpty() && !shardStopped) || length++ < INDEXED_RUN_LENGTH)
                             && route(index) instanceof Route.One more
                             && (shardsInParallel || more.shard().equals(one.shard()))
                             && add(run, index, more);
@@ -237,12 +215,14 @@ public final class BatchWriter {
      * Sends the statements of each shard at once. Even in an unordered batch they keep their order within a shard, as in MongoDB,
      * because applications send several changes of one document.
      */
-    private void all() {
+    private void all(int end) {
         Map<ShardId, ShardBatch> batches = new LinkedHashMap<>();
         int begun = refreshes;
         int left = roundLength;
         roundLength = (int) Math.min(Integer.MAX_VALUE, 2L * roundLength);
-        for (Integer index = pending.first(); index != null && left-- > 0; index = pending.higher(index)) {
+        for (Integer index = pending.first();
+                index != null && index < end && left-- > 0;
+                index = pending.higher(index)) {
             Route route = route(index);
             if (route instanceof Route.One one) {
                 if (!add(batches, index, one)) {
@@ -260,9 +240,7 @@ public final class BatchWriter {
                     }
                 }
                 sendAlone(index, route);
-                if (pending.contains(index) || hasAborted()) {
-                    return;
-                }
+                return;
             }
             if (refreshes != begun) {
                 return; // the batches were made by an older routing than they would be sent with
@@ -419,7 +397,11 @@ public final class BatchWriter {
         if (stopped) {
             pending.clear();
         }
-        relocations.forEach(statement -> relocate(statement, rewrite));
+        for (ShardBatch statement : relocations) {
+            if (!windows.takesOver(statement.indexes().getFirst(), routing)) {
+                relocate(statement, rewrite);
+            }
+        }
         held.forEach(this::mayInsert);
     }
 

@@ -3,6 +3,8 @@ package io.ostraka.router.write;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
+import java.util.NavigableSet;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 
 /** The statements of a {@code delete}. */
@@ -35,7 +37,21 @@ final class DeleteStatements implements Statements {
 
     @Override
     public Route route(int index, Routing routing) {
-        FilteredWrite write = FilteredWrite.of(statements.get(index), parser);
+        FilteredWrite write = write(index);
         return router.route(write, index, router.plan(write, routing));
+    }
+
+    @Override
+    public Optional<Route.One> routeToOneShard(int index, Routing routing) {
+        return router.routeToOneShard(write(index), routing);
+    }
+
+    @Override
+    public BatchWindow locateByIds(NavigableSet<Integer> pending, int limit, Routing routing) {
+        return router.locateByIds(this::write, pending, limit, routing);
+    }
+
+    private FilteredWrite write(int index) {
+        return FilteredWrite.of(statements.get(index), parser);
     }
 }

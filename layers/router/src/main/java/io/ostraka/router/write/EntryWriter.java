@@ -27,12 +27,15 @@ import io.ostraka.router.routing.Routing;
 import io.ostraka.router.transaction.RoutedTransaction;
 import java.util.ArrayList;
 import java.util.Comparator;
+import java.util.HashSet;
 import java.util.Iterator;
 import java.util.LinkedHashMap;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableMap;
 import java.util.Objects;
 import java.util.Optional;
+import java.util.Set;
 import java.util.TreeMap;
 import java.util.function.IntUnaryOperator;
 import java.util.stream.IntStream;
@@ -52,11 +55,13 @@ final class EntryWriter {
 
     private record Pending(EntryChanges.Change change, int statement) {}
 
+    private record Rejected(GlobalIndex index, EntryChanges.Change change) {}
+
     private final ClusterServices services;
     private final Namespace namespace;
     private final Operation operation;
     private final Map<GlobalIndex, List<Pending>> pending = new LinkedHashMap<>();
-    private Optional<Duplicate> duplicate = Optional.empty();
+    private final NavigableMap<Integer, Rejected> rejections = new TreeMap<>();
     private int groups;
 
     EntryWriter(ClusterServices services, Namespace namespace, Operation operation) {
@@ -65,7 +70,7 @@ final class EntryWriter {
         this.operation = operation;
     }
 
-    /** Adds a reply's changes. {@code statementAt} maps a position in an insert batch to the client's statement. */
+    /** Adds a reply's changes. {@code statementAt} maps a position in the shard's request to the client's statement. */
     EntryWriter add(ShardWriteReply reply, IntUnaryOperator statementAt) {
         for (EntryChanges group :
                 reply.participant().map(ParticipantReply::entryChanges).orElse(List.of())) {
@@ -96,9 +101,32 @@ final class EntryWriter {
         if (!transaction.hasFailed()) {
             holdMemory();
             pending.forEach(this::write);
-            transaction.entriesApplied(duplicate.isEmpty() ? groups : 0);
+            transaction.entriesApplied(rejections.isEmpty() ? groups : 0);
         }
-        return duplicate;
+        return rejections.isEmpty() ? Optional.empty() : Optional.of(duplicate(rejections.firstEntry()));
+    }
+
+    /** Returns the duplicates that {@link #apply} has found, in the order of their statements. */
+    List<Duplicate> duplicates() {
+        return rejections.entrySet().stream().map(this::duplicate).toList();
+    }
+
+    private Duplicate duplicate(Map.Entry<Integer, Rejected> rejection) {
+        return new Duplicate(rejection.getKey(), duplicateKey(rejection.getValue().index, rejection.getValue().change));
+    }
+
+    /** Returns the statements that have changed an entry after an earlier statement did. Call it after {@link #apply}. */
+    Set<Integer> statementsThatRepeatKeys() {
+        Set<Integer> repeating = new HashSet<>();
+        for (List<Pending> changes : pending.values()) {
+            Set<BsonValue> ids = new HashSet<>();
+            for (Pending each : changes) {
+                if (!ids.add(each.change.entry().id())) {
+                    repeating.add(each.statement);
+                }
+            }
+        }
+        return repeating;
     }
 
     /** Covers the shards' memory too, or large statements together would fill that and all fail halfway. */
@@ -112,7 +140,7 @@ final class EntryWriter {
     }
 
     private void write(GlobalIndex index, List<Pending> changes) {
-        changes.sort(Comparator.comparing((Pending each) -> each.change.kind()).thenComparingInt(Pending::statement));
+        changes.sort(Comparator.comparingInt(Pending::statement).thenComparing(each -> each.change.kind()));
         if (index.isIdIndex() && isMove(changes)) {
             return;
         }
@@ -216,9 +244,7 @@ final class EntryWriter {
                 if (rejected.change.kind() == EntryChanges.Kind.ENSURE && keepsDuplicates(index)) {
                     continue;
                 }
-                if (duplicate.isEmpty() || rejected.statement < duplicate.get().statement) {
-                    duplicate = Optional.of(new Duplicate(rejected.statement, duplicateKey(index, rejected.change)));
-                }
+                rejections.putIfAbsent(rejected.statement, new Rejected(index, rejected.change));
             }
         }
     }

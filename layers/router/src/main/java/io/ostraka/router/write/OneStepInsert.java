@@ -20,7 +20,7 @@ import io.ostraka.router.gather.StaleRetry;
 import io.ostraka.router.routing.Routing;
 import io.ostraka.router.transaction.RoutedTransaction;
 import io.ostraka.router.transaction.RoutedTransactions;
-import io.ostraka.router.write.InsertTransaction.Inserted;
+import io.ostraka.router.write.BatchTransaction.Written;
 import java.util.List;
 import java.util.Optional;
 import java.util.Set;
@@ -41,7 +41,7 @@ record OneStepInsert(ClusterServices services, Routing routing, Operation operat
      *
      * @throws CommandException if the outcome is unknown
      */
-    Optional<Inserted> insert(ShardBatch batch) {
+    Optional<Written> insert(ShardBatch batch) {
         return plan(batch).flatMap(commit -> send(batch, commit));
     }
 
@@ -82,7 +82,7 @@ record OneStepInsert(ClusterServices services, Routing routing, Operation operat
                 || (members instanceof BsonNumber count && count.longValue() <= 1);
     }
 
-    private Optional<Inserted> send(ShardBatch batch, OneStepCommit commit) {
+    private Optional<Written> send(ShardBatch batch, OneStepCommit commit) {
         RoutedTransactions transactions = services.gather().transactions();
         TransactionId id = transactions.startOneStep();
         boolean retryable = operation.options().txnNumber().isPresent();
@@ -110,8 +110,11 @@ record OneStepInsert(ClusterServices services, Routing routing, Operation operat
             throw error;
         }
         transactions.releaseOneStep(id);
-        return ShardWriteReply.parse(answer.replyOrThrow()).matched() == 1
-                ? Optional.of(new Inserted(1, Set.of(batch.shard()), ShardWriteReply.parse(RawDocument.EMPTY)))
-                : Optional.empty();
+        ShardWriteReply reply = ShardWriteReply.parse(answer.replyOrThrow());
+        if (reply.matched() != 1) {
+            return Optional.empty();
+        }
+        List<BatchTransaction.Part> parts = List.of(new BatchTransaction.Part(batch.shard(), batch.indexes(), reply));
+        return Optional.of(new Written(parts, ShardWriteReply.parse(RawDocument.EMPTY), Integer.MAX_VALUE));
     }
 }

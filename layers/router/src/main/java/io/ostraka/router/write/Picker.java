@@ -203,7 +203,8 @@ public final class Picker {
         return new HasRunRequest(
                         operation.options().lsid().orElseThrow(),
                         operation.options().txnNumber().orElseThrow(),
-                        operation.options().statement(place))
+                        operation.options().statement(place),
+                        1)
                 .toRaw();
     }
 

@@ -1,5 +1,6 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.write.BulkWriteCombiner;
 import io.ostraka.command.request.write.DeleteRequest;
 import io.ostraka.command.request.write.FindAndModifyRequest;
 import io.ostraka.command.request.write.InsertRequest;
@@ -27,8 +28,7 @@ public final class RoutedWrites {
 
     public RawDocument insert(InsertRequest request, boolean ordered, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        Statements statements = new InsertStatements(request, services.ids(), operation.options());
-        return new BatchWriter(services, namespace, statements, ordered, false, operation).run();
+        return new BatchWriter(services, namespace, statements(request, operation), ordered, false, operation).run();
     }
 
     public RawDocument update(UpdateRequest request, Operation operation) {
@@ -42,16 +42,35 @@ public final class RoutedWrites {
 
     private BatchWriter updater(UpdateRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        Statements statements = new UpdateStatements(
-                request.statements(), parser(request.let(), operation), router(operation), services.ids());
-        return new BatchWriter(services, namespace, statements, request.ordered(), true, operation);
+        return new BatchWriter(services, namespace, statements(request, operation), request.ordered(), true, operation);
     }
 
     public RawDocument delete(DeleteRequest request, Operation operation) {
         Namespace namespace = new Namespace(request.database(), request.collection());
-        Statements statements =
-                new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
-        return new BatchWriter(services, namespace, statements, request.ordered(), false, operation).run();
+        return new BatchWriter(services, namespace, statements(request, operation), request.ordered(), false, operation)
+                .run();
+    }
+
+    /** Returns the combiner for the operations of a {@code bulkWrite}. */
+    public BulkWriteCombiner combiner() {
+        return new MixedRuns(services, (kind, fields, operation) -> switch (kind) {
+            case INSERT -> statements(InsertRequest.parse(fields), operation);
+            case UPDATE -> statements(UpdateRequest.parse(fields), operation);
+            case DELETE -> statements(DeleteRequest.parse(fields), operation);
+        });
+    }
+
+    private Statements statements(InsertRequest request, Operation operation) {
+        return new InsertStatements(request, services.ids(), operation.options());
+    }
+
+    private Statements statements(UpdateRequest request, Operation operation) {
+        return new UpdateStatements(
+                request.statements(), parser(request.let(), operation), router(operation), services.ids());
+    }
+
+    private Statements statements(DeleteRequest request, Operation operation) {
+        return new DeleteStatements(request.statements(), parser(request.let(), operation), router(operation));
     }
 
     /** Replies to an update with a write error for each statement that would have run. */
@@ -118,6 +137,10 @@ public final class RoutedWrites {
     }
 
     private StatementRouter router(Operation operation) {
-        return new StatementRouter(services.executor(), picker, operation);
+        return new StatementRouter(
+                services.executor(),
+                picker,
+                new IdPicker(services.gather(), services.executor(), operation),
+                operation);
     }
 }

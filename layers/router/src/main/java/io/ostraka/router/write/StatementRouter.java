@@ -9,9 +9,11 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.PlanExecutor;
 import io.ostraka.router.plan.RouterPlan;
 import io.ostraka.router.routing.Routing;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.Set;
 import java.util.function.BooleanSupplier;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
 import org.jspecify.annotations.NullMarked;
 
@@ -23,9 +25,11 @@ import org.jspecify.annotations.NullMarked;
 final class StatementRouter {
     private final PlanExecutor executor;
     private final Picker picker;
+    private final IdPicker idPicker;
     private final Operation operation;
 
-    StatementRouter(PlanExecutor executor, Picker picker, Operation operation) {
+    StatementRouter(PlanExecutor executor, Picker picker, IdPicker idPicker, Operation operation) {
+        this.idPicker = idPicker;
         this.executor = executor;
         this.picker = picker;
         this.operation = operation;
@@ -37,7 +41,28 @@ final class StatementRouter {
     }
 
     RouterPlan plan(FilteredWrite write, Routing routing) {
-        return executor.planWrite(routing, write.query(), write.statement().filter(), operation);
+        RouterPlan plan = executor.planWrite(routing, write.query(), operation);
+        executor.reportWrite(plan, write.statement().filter(), operation);
+        return plan;
+    }
+
+    /** Implements {@link Statements#routeToOneShard}. */
+    Optional<Route.One> routeToOneShard(FilteredWrite write, Routing routing) {
+        try {
+            if (write.statement().multi()
+                    || !(executor.planWrite(routing, write.query(), operation) instanceof RouterPlan.OneShard plan)) {
+                return Optional.empty();
+            }
+            executor.reportWrite(plan, write.statement().filter(), operation);
+            return Optional.of(new Route.One(plan.shard(), write.statement().raw()));
+        } catch (CommandException invalid) {
+            return Optional.empty();
+        }
+    }
+
+    BatchWindow locateByIds(
+            IntFunction<FilteredWrite> writes, NavigableSet<Integer> pending, int limit, Routing routing) {
+        return idPicker.locate(writes, pending, limit, routing);
     }
 
     /** Returns the route of the statement at position {@code index} of its command. */

@@ -5,6 +5,7 @@ import io.ostraka.core.time.Ids;
 import io.ostraka.router.routing.Routing;
 import java.util.List;
 import java.util.Map;
+import java.util.NavigableSet;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import org.bson.types.ObjectId;
@@ -58,5 +59,15 @@ final class UpdateStatements implements Statements {
     public Route route(int index, Routing routing) {
         FilteredWrite write = write(index);
         return router.route(write, index, router.plan(write, routing));
+    }
+
+    @Override
+    public Optional<Route.One> routeToOneShard(int index, Routing routing) {
+        return router.routeToOneShard(write(index), routing);
+    }
+
+    @Override
+    public BatchWindow locateByIds(NavigableSet<Integer> pending, int limit, Routing routing) {
+        return router.locateByIds(this::write, pending, limit, routing);
     }
 }

@@ -12,7 +12,7 @@ import org.bson.BsonDocument;
  * Tells a router whether a statement of a retryable write has run on this shard. A router asks where the statement itself
  * does not say which shard it went to.
  *
- * <pre>{ _shardsvrHasRun: lsid, number: txnNumber, statement: stmtId }  →  { ran: b }</pre>
+ * <pre>{ _shardsvrHasRun: lsid, number: txnNumber, statement: stmtId, count? }  →  { ran: b }</pre>
  */
 public final class HasRunCommand {
 
@@ -22,7 +22,7 @@ public final class HasRunCommand {
         return CommandSpec.internal(HasRunRequest.NAME, CommandRequirements.Kind.WRITE, HasRunRequest::parse)
                 .handle((request, operation) -> new BsonDocument(
                         "ran",
-                        BsonBoolean.valueOf(
-                                sessions.hasRun(request.lsid(), request.number(), request.statement(), operation))));
+                        BsonBoolean.valueOf(sessions.hasRun(
+                                request.lsid(), request.number(), request.statement(), request.count(), operation))));
     }
 }

@@ -76,14 +76,14 @@ class SessionMergeTest {
                 assertThat(ResultParts.read(snapshot, merged, 1))
                         .containsExactly(new Run(2, 2, result), new Run(5, 1, result));
             }
-            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 100, id, operation)))
+            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 100, id, 1, operation)))
                     .containsExactly(0, 1, 2, 3, 5);
 
             writer.merge(
                     List.of(record(stored.lsid(), 101)
                             .withResults(0, List.of(new Run(4, 1, result), new Run(8, 1, result)))),
                     operation);
-            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 101, id, operation)))
+            assertThat(IntStream.range(0, 9).filter(id -> writer.hasRun(stored.lsid(), 101, id, 1, operation)))
                     .containsExactly(4, 8);
         }
     }

@@ -22,7 +22,7 @@ abstract class RouterRules {
 
     @Test
     void noReadOrWriteCommandAddsShardVersions() {
-        String executors = "PlanExecutor|GlobalIndexLookup|ShardBatch|Picker|UpsertedIds";
+        String executors = "PlanExecutor|GlobalIndexLookup|ShardBatch|Picker|IdPicker|UpsertedIds";
         String indexAndKeyMaintenance =
                 "CrossShardStatement|EntryWriter|IndexedMultiWrite|WriteFence|IdValidation|RoutedIndexWorker";
         // OutputOnCluster creates the temporary collection of $out.

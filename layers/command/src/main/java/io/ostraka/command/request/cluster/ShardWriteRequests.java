@@ -25,21 +25,22 @@ public final class ShardWriteRequests {
         }
     }
 
-    /** Checks whether a statement of a retryable write has run on a shard. */
-    public record HasRunRequest(RawDocument lsid, long number, int statement) {
+    /** Checks whether any of {@code count} consecutive statements of a retryable write has run on a shard. */
+    public record HasRunRequest(RawDocument lsid, long number, int statement, int count) {
         public static final String NAME = "_shardsvrHasRun";
 
         public static HasRunRequest parse(Fields fields) {
-            return new HasRunRequest(fields.requiredDocument(NAME), fields.wholeNumber("number", 0), (int)
-                    fields.wholeNumber("statement", 0));
+            return new HasRunRequest(
+                    fields.requiredDocument(NAME),
+                    fields.wholeNumber("number", 0),
+                    (int) fields.wholeNumber("statement", 0),
+                    fields.count("count").orElse(1));
         }
 
         public RawDocument toRaw() {
-            return new RawBuilder()
-                    .put(NAME, lsid)
-                    .put("number", number)
-                    .put("statement", statement)
-                    .build();
+            RawBuilder command =
+                    new RawBuilder().put(NAME, lsid).put("number", number).put("statement", statement);
+            return (count == 1 ? command : command.put("count", count)).build();
         }
     }
 }

@@ -28,6 +28,7 @@ import org.bson.BsonBinary;
  * The arguments of {@code bulkWrite}.
  *
  * @param errorsOnly whether results of successful operations are omitted
+ * @param leadingOnly whether a router wants only those first operations run that can share a disk sync
  */
 public record BulkWriteRequest(
         List<Op> ops,
@@ -36,9 +37,12 @@ public record BulkWriteRequest(
         Bypass bypass,
         Optional<RawDocument> let,
         OptionalInt batchSize,
-        Map<Namespace, UUID> collectionUuids) {
+        Map<Namespace, UUID> collectionUuids,
+        boolean leadingOnly) {
     /** The namespace of the result cursor. */
     public static final String NAMESPACE = "admin.$cmd.bulkWrite";
+
+    private static final String LEADING_ONLY = "$leadingOnly";
 
     /** An operation type, with its command and statement field. */
     public enum Kind {
@@ -63,8 +67,8 @@ public record BulkWriteRequest(
         }
     }
 
-    /** One operation, converted to a statement of its command. */
-    public record Op(Kind kind, Namespace namespace, RawDocument statement) {}
+    /** One operation, as a statement of its command and as the client sent it. */
+    public record Op(Kind kind, Namespace namespace, RawDocument statement, RawDocument sent) {}
 
     /** Operations that run as one command, with their indexes in the request. */
     public record Run(List<Integer> indexes, Kind kind, Namespace namespace, List<RawDocument> statements) {}
@@ -92,7 +96,8 @@ public record BulkWriteRequest(
                 Bypass.parse(fields),
                 fields.document("let"),
                 batchSize(fields),
-                uuids);
+                uuids,
+                fields.has("shardVersion") && fields.bool(LEADING_ONLY, false));
         if (fields.has("txnNumber") && !fields.has("autocommit")) {
             request.refuseMany();
         }
@@ -162,7 +167,7 @@ public record BulkWriteRequest(
             case DELETE -> delete(fields);
         };
         fields.refuseUnknown();
-        return new Op(kind, namespaces.get((int) which), statement);
+        return new Op(kind, namespaces.get((int) which), statement, op);
     }
 
     private static RawDocument update(Fields fields) {
@@ -240,5 +245,36 @@ public record BulkWriteRequest(
             words.put(CollectionUuid.FIELD, new BsonBinary(collectionUuids.get(run.namespace)));
         }
         return words.build();
+    }
+
+    /** Returns the arguments of a run's command, with this body. */
+    public static Fields fields(Run run, RawDocument body) {
+        return new Fields(run.kind.command(), run.namespace.database(), body, Map.of(run.kind.field(), run.statements));
+    }
+
+    /** Returns the body of a {@link #leadingOnly} request for one collection. It still needs the shard's version. */
+    public RawBuilder forShard(Namespace namespace) {
+        RawBuilder command = new RawBuilder()
+                .put("bulkWrite", 1)
+                .openArray("nsInfo")
+                .openDocument("0")
+                .put("ns", namespace.toString())
+                .close()
+                .close()
+                .put(LEADING_ONLY, true);
+        bypass.addTo(command);
+        let.ifPresent(variables -> command.put("let", variables));
+        return command;
+    }
+
+    /** Returns an operation for the request of {@link #forShard}. */
+    public RawDocument opForShard(int index) {
+        Op op = ops.get(index);
+        RawBuilder copy = new RawBuilder(op.sent.size()).put(op.kind.command(), 0);
+        RawCursor field = op.sent.cursor();
+        for (var _ = field.next(); field.next(); ) {
+            copy.element(field);
+        }
+        return copy.build();
     }
 }

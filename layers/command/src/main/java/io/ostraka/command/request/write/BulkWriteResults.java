@@ -1,6 +1,7 @@
 package io.ostraka.command.request.write;
 
 import io.ostraka.command.dispatch.Fields;
+import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.RetryLabels;
 import io.ostraka.command.request.write.BulkWriteRequest.Kind;
 import io.ostraka.command.request.write.BulkWriteRequest.Run;
@@ -9,12 +10,14 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.memory.RetainedErrors;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.Namespace;
 import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.OptionalInt;
 import java.util.TreeSet;
 import java.util.function.Function;
 import org.bson.BsonArray;
@@ -51,42 +54,85 @@ public final class BulkWriteResults {
         this.operation = operation;
     }
 
-    public static BulkWriteResults of(BulkWriteRequest request, Runner runner, Operation operation) {
+    public static BulkWriteResults of(
+            BulkWriteRequest request, Runner runner, BulkWriteCombiner combiner, Operation operation) {
         BulkWriteResults results = new BulkWriteResults(request, operation);
         operation.writes().declareStatements(request.ops().size());
-        for (Run run : request.runs(results.stopsAtError())) {
-            operation.checkAlive();
-            if (results.stopped) {
-                break;
-            }
-            results.run(run, runner);
+        List<Run> runs = request.runs(results.stopsAtError());
+        if (request.leadingOnly()) {
+            var _ = results.combine(runs, combiner);
+        } else {
+            results.runAll(new BulkWriteQueue(runs, results.stopsAtError()), runner, combiner);
         }
         results.rows.sort(Comparator.comparingInt(row -> row.find("idx").int32()));
         return results;
     }
 
-    private void run(Run run, Runner runner) {
-        RawBuilder body = new RawBuilder().elements(request.words(run));
-        // A router forwards this body. After one failed wait, later runs need not wait again.
-        operation
-                .options()
-                .writeConcern()
-                .filter(_ -> concernError.isEmpty())
-                .ifPresent(concern -> body.put("writeConcern", concern));
-        RawDocument words = body.build();
-        Fields fields = new Fields(
-                run.kind().command(),
-                run.namespace().database(),
-                words,
-                Map.of(run.kind().field(), run.statements()));
-        List<Integer> numbers = new ArrayList<>();
-        for (int i = 0; i < run.statements().size(); i++) {
-            numbers.add(operation.options().statement(run.indexes().get(i)));
+    private void runAll(BulkWriteQueue queue, Runner runner, BulkWriteCombiner combiner) {
+        while (!queue.isEmpty() && !stopped) {
+            operation.checkAlive();
+            List<Run> offered = operation.isInTransaction() ? List.of() : queue.offer();
+            OptionalInt combined = offered.isEmpty() ? OptionalInt.empty() : combine(offered, combiner);
+            if (combined.isPresent()) {
+                queue.removeCombined(combined.getAsInt());
+            } else if (!offered.isEmpty()) {
+                queue.markDeclined();
+            }
+            if (combined.orElse(0) == 0) {
+                run(queue.take(), runner);
+            }
         }
-        Operation part = operation.part(
-                run.kind().command(),
-                words,
-                operation.options().ofStatements(run.namespace().database(), numbers));
+    }
+
+    /** Returns the number of operations that have run, unless the combiner has declined. */
+    private OptionalInt combine(List<Run> runs, BulkWriteCombiner combiner) {
+        Namespace namespace = runs.getFirst().namespace();
+        if (request.collectionUuids().containsKey(namespace)
+                || namespace.isSystem()
+                || QueryRules.INTERNAL_DATABASES.contains(namespace.database())) {
+            return OptionalInt.empty();
+        }
+        List<Integer> indexes = new ArrayList<>();
+        runs.forEach(run -> indexes.addAll(run.indexes()));
+        Operation part = part(operation.command(), withWriteConcern(new RawBuilder()), namespace, indexes);
+        Optional<BulkWriteCombiner.Combined> combined = combiner.combine(request, runs, part);
+        if (combined.isEmpty()) {
+            return OptionalInt.empty();
+        }
+        concernError = concernError.or(combined.get()::writeConcernError);
+        List<BulkWriteCombiner.Result> results = combined.get().results();
+        for (int i = 0; i < results.size(); i++) {
+            BulkWriteCombiner.Result result = results.get(i);
+            Kind kind = request.ops().get(indexes.get(i)).kind();
+            count(kind, result.matched(), result.modified(), result.upserted().isPresent() ? 1 : 0);
+            if (!request.errorsOnly()) {
+                done(indexes.get(i), kind, result);
+            }
+        }
+        return OptionalInt.of(results.size());
+    }
+
+    /** A router forwards this body. After one failed wait, later runs need not wait again. */
+    private RawDocument withWriteConcern(RawBuilder body) {
+        if (concernError.isEmpty()) {
+            operation.options().writeConcern().ifPresent(concern -> body.put("writeConcern", concern));
+        }
+        return body.build();
+    }
+
+    private Operation part(String command, RawDocument body, Namespace namespace, List<Integer> indexes) {
+        List<Integer> numbers = new ArrayList<>();
+        indexes.forEach(index -> numbers.add(operation.options().statement(index)));
+        Operation.Options options = operation.options().ofStatements(namespace.database(), numbers);
+        return operation.part(
+                command, body, request.leadingOnly() ? options.withVersionsOf(operation.options()) : options);
+    }
+
+    private void run(Run run, Runner runner) {
+        RawDocument words = withWriteConcern(new RawBuilder().elements(request.words(run)));
+        Fields fields = BulkWriteRequest.fields(run, words);
+        Operation part = part(run.kind().command(), words, run.namespace(), run.indexes());
+
         BsonDocument reply;
         try {
             reply = runner.run(run.kind(), fields, part).toBson();
@@ -130,20 +176,20 @@ public final class BulkWriteResults {
             retried.add(number.asNumber().intValue());
         }
         long n = number(reply, "n");
-        switch (run.kind()) {
-            case INSERT -> count("nInserted", n);
-            case UPDATE -> {
-                count("nMatched", n - upserted.size());
-                count("nModified", number(reply, "nModified"));
-                count("nUpserted", upserted.size());
-            }
-            case DELETE -> count("nDeleted", n);
-        }
+        count(run.kind(), n, number(reply, "nModified"), upserted.size());
+
         for (int i = 0; i < run.statements().size() && !stopped; i++) {
             if (errors.containsKey(i)) {
                 failed(run.indexes().get(i), run.kind(), errors.get(i));
             } else if (!request.errorsOnly()) {
-                done(run.indexes().get(i), run.kind(), reply, upserted.get(i));
+                // Updates and deletes run one at a time when individual results are needed.
+                done(
+                        run.indexes().get(i),
+                        run.kind(),
+                        new BulkWriteCombiner.Result(
+                                run.kind() == Kind.INSERT ? 1 : (int) n,
+                                (int) number(reply, "nModified"),
+                                Optional.ofNullable(upserted.get(i))));
             }
         }
     }
@@ -156,17 +202,28 @@ public final class BulkWriteResults {
         totals.merge(name, more, Long::sum);
     }
 
-    private void done(int index, Kind kind, BsonDocument reply, BsonValue upserted) {
+    private void count(Kind kind, long matched, long modified, int upserted) {
+        switch (kind) {
+            case INSERT -> count("nInserted", matched);
+            case UPDATE -> {
+                count("nMatched", matched - upserted);
+                count("nModified", modified);
+                count("nUpserted", upserted);
+            }
+            case DELETE -> count("nDeleted", matched);
+        }
+    }
+
+    private void done(int index, Kind kind, BulkWriteCombiner.Result result) {
         BsonDocument row = new BsonDocument("ok", new BsonDouble(1)).append("idx", new BsonInt32(index));
-        // Updates and deletes run one at a time when individual results are needed.
-        row.append("n", new BsonInt32(kind == Kind.INSERT ? 1 : (int) number(reply, "n")));
+        row.append("n", new BsonInt32(result.matched()));
         if (kind == Kind.UPDATE) {
-            row.append("nModified", new BsonInt32((int) number(reply, "nModified")));
+            row.append("nModified", new BsonInt32(result.modified()));
         }
-        if (upserted != null) {
-            upsertedIds.add(upserted);
-            row.append("upserted", new BsonDocument("_id", upserted));
-        }
+        result.upserted().ifPresent(id -> {
+            upsertedIds.add(id);
+            row.append("upserted", new BsonDocument("_id", id));
+        });
         rows.add(RawDocument.of(row));
     }
 

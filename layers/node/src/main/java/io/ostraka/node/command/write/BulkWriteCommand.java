@@ -27,10 +27,17 @@ public final class BulkWriteCommand extends DeclaredCommand<BulkWriteRequest> {
     private final InsertCommand insert;
     private final UpdateCommand update;
     private final DeleteCommand delete;
+    private final MixedWrites mixed;
     private final CursorRegistry cursors;
 
-    public BulkWriteCommand(InsertCommand insert, UpdateCommand update, DeleteCommand delete, CursorRegistry cursors) {
+    public BulkWriteCommand(
+            InsertCommand insert,
+            UpdateCommand update,
+            DeleteCommand delete,
+            MixedWrites mixed,
+            CursorRegistry cursors) {
         super(CrudSpecs.BULK_WRITE);
+        this.mixed = mixed;
         this.insert = insert;
         this.update = update;
         this.delete = delete;
@@ -39,7 +46,7 @@ public final class BulkWriteCommand extends DeclaredCommand<BulkWriteRequest> {
 
     @Override
     public RawDocument run(BulkWriteRequest request, Operation operation) {
-        BulkWriteResults results = BulkWriteResults.of(request, this::run, operation);
+        BulkWriteResults results = BulkWriteResults.of(request, this::run, mixed, operation);
         return results.reply(
                 rows -> FirstBatch.of(rows, BulkWriteRequest.NAMESPACE, request.batchSize(), cursors, operation));
     }

@@ -22,6 +22,7 @@ import io.ostraka.query.expression.Variables;
 import io.ostraka.query.plan.FindQuery;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.IntFunction;
 
 /**
  * Implements {@code delete}.
@@ -85,14 +86,7 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
 
                     @Override
                     public Optional<Editor.One> one(int index) {
-                        DeleteRequest.Statement statement = request.statements().get(index);
-                        return changing.delete(
-                                        query(
-                                                statement,
-                                                variables,
-                                                reading.collation(namespace, statement.collation(), operation)),
-                                        operation)
-                                .with(statement.multi(), statement.within());
+                        return together(namespace, request.statements().get(index), variables, operation);
                     }
 
                     @Override
@@ -101,6 +95,21 @@ public final class DeleteCommand extends DeclaredCommand<DeleteRequest> {
                     }
                 });
         return statements.answer(false);
+    }
+
+    /** Returns a function that compiles a statement of a request, unless it must run alone. */
+    IntFunction<Optional<Editor.One>> compiler(DeleteRequest request, Operation operation) {
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        return index -> together(namespace, request.statements().get(index), variables, operation);
+    }
+
+    private Optional<Editor.One> together(
+            Namespace namespace, DeleteRequest.Statement statement, Variables variables, Operation operation) {
+        return changing.delete(
+                        query(statement, variables, reading.collation(namespace, statement.collation(), operation)),
+                        operation)
+                .with(statement.multi(), statement.within());
     }
 
     private EditOutcome one(

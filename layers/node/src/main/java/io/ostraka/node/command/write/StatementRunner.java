@@ -123,12 +123,15 @@ final class StatementRunner {
                     }
                 }
                 show(together.raw(i));
+                if (transaction.isPresent()) {
+                    transaction.get().beginStatement(i);
+                }
                 add(i, alone(session, i, statement));
                 if (most < 2 && i % BATCHING_RETRY_INTERVAL == 0 && !operation.isInTransaction()) {
                     most = 2;
                 }
-                if (transaction.filter(Transaction::awaitsRouter).isPresent()) {
-                    processed = done;
+                if (transaction.isPresent() && transaction.get().awaitsRouter(operation)) {
+                    processed = i + 1;
                     break;
                 }
             } catch (CommandException refused) {
@@ -138,7 +141,7 @@ final class StatementRunner {
                     throw refused;
                 }
                 errors.add(new WriteError(i, refused));
-                if (ordered || operation.isInTransaction()) {
+                if (transaction.isPresent() ? !transaction.get().survives(refused) : ordered) {
                     break;
                 }
                 if (isRepeatedByRouter(refused)) {

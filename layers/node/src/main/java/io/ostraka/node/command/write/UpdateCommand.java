@@ -27,6 +27,7 @@ import java.util.BitSet;
 import java.util.List;
 import java.util.Optional;
 import java.util.function.Function;
+import java.util.function.IntFunction;
 
 /**
  * {@code update}: changes documents that match.
@@ -119,6 +120,14 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
         return statements.answer(true);
     }
 
+    /** Returns a function that compiles a statement of a request, unless it must run alone. */
+    IntFunction<Optional<Editor.One>> compiler(UpdateRequest request, Operation operation) {
+        Variables variables = Variables.of(request.let(), contexts.create(new DocumentCursor.Puller(operation)));
+        Namespace namespace = new Namespace(request.database(), request.collection());
+        return index ->
+                together(namespace, request.statements().get(index), false, request.bypass(), variables, operation);
+    }
+
     private Optional<Editor.One> together(
             Namespace namespace,
             UpdateRequest.Statement statement,
@@ -184,7 +193,7 @@ public final class UpdateCommand extends DeclaredCommand<UpdateRequest> {
     }
 
     /** Builds a statement's result, which is also stored for retries. */
-    private static RawDocument result(EditOutcome outcome) {
+    static RawDocument result(EditOutcome outcome) {
         RawBuilder result = new RawBuilder(64)
                 .put("n", (int) (outcome.upserted().isPresent() ? 1 : outcome.matched()))
                 .put("nModified", (int) outcome.modified());

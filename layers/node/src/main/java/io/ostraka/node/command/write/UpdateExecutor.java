@@ -5,6 +5,7 @@ import static io.ostraka.core.error.ErrorCode.FAILED_TO_PARSE;
 import io.ostraka.command.request.write.Bypass;
 import io.ostraka.command.request.write.Modification;
 import io.ostraka.command.transaction.HeldInserts;
+import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -45,6 +46,9 @@ public final class UpdateExecutor {
             return held ? HELD : YES;
         }
     }
+
+    private static final FindQuery NO_MATCH =
+            FindQueryParser.of(new RawBuilder().put("$alwaysFalse", 1).build(), RawDocument.EMPTY, Optional.empty());
 
     private final Editor editor;
     private final Function<Bypass, Editor> editors;
@@ -134,6 +138,15 @@ public final class UpdateExecutor {
     /** A delete of one document, for {@link Editor#together}. */
     public Editor.One delete(FindQuery query, Operation operation) {
         return new Editor.One(selection(query, operation), Edit.DELETE, Optional.empty());
+    }
+
+    /** An insert, for {@link Editor#together}, as an upsert that matches nothing. */
+    Editor.One insert(RawDocument document, Bypass bypass, Operation operation) {
+        RawDocument dated = editors.apply(bypass).dated(document);
+        return new Editor.One(
+                selection(NO_MATCH, operation),
+                Edit.of(before -> before, false, RawDocument.EMPTY),
+                Optional.of(() -> dated));
     }
 
     private Selection selection(FindQuery query, Operation operation) {
