@@ -61,6 +61,7 @@ class LinearWorkTest {
         return RawDocument.of(new BsonDocument("a", numbers)
                 .append("b", numbers)
                 .append("o", new BsonDocument("a", numbers))
+                .append("both", new BsonDocument("a", numbers).append("b", numbers))
                 .append(
                         "pairs",
                         array(
@@ -138,6 +139,12 @@ class LinearWorkTest {
                 "{$unwind: '$a'}, {$group: {_id: null, t: {$top: {sortBy: {a: -1}, output: '$a'}}}}",
                 "{$unwind: '$pairs'}, {$replaceWith: '$pairs'}, {$sort: {v: -1}}",
                 "{$set: {'pairs.n': {$size: '$a'}}}, {$unset: 'pairs.v'}",
+                "{$unwind: '$both.a'}, {$group: {_id: '$both.a'}}",
+                "{$unwind: '$both.a'}, {$match: {'both.a': {$gt: 5}}}, {$group: {_id: null, t: {$top: {sortBy: {'both.a': 1}, output: '$b'}}}}",
+                "{$unwind: '$both.a'}, {$set: {x: {all: '$b', k: '$last'}}}, {$count: 'n'}",
+                "{$unwind: '$a'}, {$set: {'both.c': '$a'}}, {$unset: 'both.a'}, {$group: {_id: '$both.c'}}",
+                "{$unwind: '$pairs'}, {$replaceWith: {$mergeObjects: ['$$ROOT', '$pairs']}}, {$group: {_id: '$v'}}",
+                "{$unwind: '$a'}, {$group: {_id: null, b: {$last: '$b'}, all: {$last: '$$ROOT'}}}",
                 "{$redact: '$$DESCEND'}"
             })
     void stagesAreLinear(String stages) {

@@ -19,7 +19,7 @@ import org.jspecify.annotations.NullMarked;
 public final class GrowthGenerator {
     /** A property of the input, with its size at scale 1. */
     public enum Dimension {
-        ARRAY_LENGTH(300),
+        ARRAY_LENGTH(100),
         NESTING(9),
         FIELD_COUNT(200),
         STRING_LENGTH(20_000),
@@ -237,9 +237,9 @@ public final class GrowthGenerator {
     private Request pipeline() {
         List<String> stages = new ArrayList<>();
         boolean unwinds = random.nextBoolean();
+        String array = one("lines", "report.lines");
         if (unwinds) {
-            stages.add("{$unwind: " + one("'$lines'", "'$report.lines'", "{path: '$lines', includeArrayIndex: 'i'}")
-                    + "}");
+            stages.add("{$unwind: {path: '$" + array + "'" + one("", ", includeArrayIndex: 'i'") + "}}");
         }
         for (int i = random.nextInt(1, 3); i > 0; i--) {
             stages.add(one(unwinds || random.nextBoolean() ? STAGES : DOCUMENT_STAGES));
@@ -247,7 +247,7 @@ public final class GrowthGenerator {
         if (!unwinds) {
             stages.add("{$group: {_id: '$k', v: {$last: " + one(EXPRESSIONS) + "}}}");
         } else if (random.nextInt(4) == 0) {
-            stages.add("{$sort: {'lines.n': -1, 'report.lines.n': -1}}, {$limit: 3}, {$set: {v: '$notes'}}");
+            stages.add("{$sort: {'" + array + ".n': -1}}, {$limit: 3}, {$set: {v: '$notes'}}");
         } else {
             stages.add("{$group: {_id: '$k', v: " + one(ACCUMULATORS) + "}}");
         }

@@ -78,9 +78,14 @@ public final class Views {
      * in encoded form, or whose copy would be encoded differently.
      */
     public static @Nullable BsonDocument shallowCopy(BsonDocument document) {
+        return shallowCopy(document, 0);
+    }
+
+    /** Like {@link #shallowCopy(BsonDocument)}, for a document that is about to get further shared values of this size. */
+    public static @Nullable BsonDocument shallowCopy(BsonDocument document, long addedBytes) {
         int count = document.size();
         if (document instanceof EncodedDocument view) {
-            if (view.raw().size() < LARGE_BYTES + (long) BYTES_PER_FIELD * count) {
+            if (view.raw().size() + addedBytes < LARGE_BYTES + (long) BYTES_PER_FIELD * count) {
                 return null;
             }
             for (RawCursor field = view.raw().cursor(); field.next(); ) {

@@ -12,7 +12,10 @@ public enum DataFormat {
     /** Hosts and members compare their histories; a host of 0.8.0 states none. */
     HOST_HISTORIES(12),
     /** A database stores the zones of its moved tenants. */
-    TENANT_ZONES(12);
+    TENANT_ZONES(12),
+
+    /** A primary promises routers that no shard key changes for a while, and its successor keeps that promise. */
+    KEY_PROMISES(12);
 
     /** The oldest version that this release reads. Data that names no version has this one. */
     public static final int FIRST = 1;

@@ -15,6 +15,7 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
+import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
@@ -40,9 +41,11 @@ import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.UpdatedKeys;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteError;
+import io.ostraka.node.write.WriteFences;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.KeyLookup;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.Arrays;
 import java.util.Comparator;
@@ -602,10 +605,14 @@ public final class TransactionWriter {
                     "Multi-update operations are not allowed when updating the shard key field. Update one "
                             + "document at a time.");
         }
-        if (!transaction
-                .primary()
-                .fences()
-                .admitKeyChange(collection.ident(), id, operation.deadline().clock())) {
+        WriteFences fences = transaction.primary().fences();
+        Clock clock = operation.deadline().clock();
+        // A promise can outlast the writes that used it, so it is no reason to abort.
+        long promisedNanos = fences.promises().nanosUntilChange(collection.ident(), clock.nanos());
+        if (promisedNanos > 0) {
+            operation.sleep(Duration.ofNanos(promisedNanos));
+        }
+        if (!fences.admitKeyChange(collection.ident(), id, clock)) {
             throw WRITE_CONFLICT.because(
                     "Cannot change a shard key in %s while an updateMany or deleteMany is running on it. Retry the transaction.",
                     collection.namespace());

@@ -358,7 +358,10 @@ public final class Transactions {
     /** Aborts the transactions that have exceeded their lifetime, and ends the fences that have. */
     public void expire(long nowNanos) {
         forgetOldOutcomes(nowNanos);
-        units.ifPrimary().ifPresent(primary -> primary.fences().expire());
+        units.ifPrimary().ifPresent(primary -> {
+            primary.fences().expire();
+            primary.fences().promises().noteTime(nowNanos);
+        });
         for (Transaction transaction : open.values()) {
             if (transaction.isCoordinating()) {
                 continue;

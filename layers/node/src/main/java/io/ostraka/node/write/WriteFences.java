@@ -34,7 +34,6 @@ public final class WriteFences {
         final Set<RecordId> records = new LinkedHashSet<>();
 
         int pruneAt = MIN_RECORDS_TO_PRUNE;
-        boolean anyAdmitted;
         Optional<KeyChangeTurn> turn = Optional.empty();
     }
 
@@ -42,15 +41,22 @@ public final class WriteFences {
     private final Map<Long, Fence> fences = new HashMap<>();
     private final Map<Integer, KeyChanges> changes = new HashMap<>();
 
+    private final KeyPromises promises;
+
     WriteFences(LockTables locks) {
         this.locks = locks;
+        promises = new KeyPromises(locks.leadership().term() > 1);
+    }
+
+    public KeyPromises promises() {
+        return promises;
     }
 
     /** Returns whether a document's shard key may change now. The caller holds its lock until the change has ended. */
     public synchronized boolean admitKeyChange(int collection, RecordId record, Clock clock) {
         KeyChanges known = changes.computeIfAbsent(collection, _ -> new KeyChanges());
         long now = clock.nanos();
-        if (fencesOf(collection).findAny().isPresent()) {
+        if (fencesOf(collection).findAny().isPresent() || !promises.admitChange(collection, now)) {
             known.turn =
                     Optional.of(known.turn.orElse(KeyChangeTurn.startingAt(now)).afterRejection(now));
             return false;
@@ -59,7 +65,6 @@ public final class WriteFences {
             prune(collection, known);
         }
         known.records.add(record);
-        known.anyAdmitted = true;
         known.turn = known.turn.map(turn -> turn.afterAdmission(record, now));
         return true;
     }
@@ -148,9 +153,8 @@ public final class WriteFences {
     }
 
     /** Whether this primary has ever changed a shard key of a collection. */
-    public synchronized boolean hasAdmittedKeyChange(int collection) {
-        KeyChanges known = changes.get(collection);
-        return known != null && known.anyAdmitted;
+    public boolean hasAdmittedKeyChange(int collection) {
+        return promises.hasAdmittedChange(collection);
     }
 
     /** Ends the fences whose routers have gone silent. */
@@ -167,5 +171,6 @@ public final class WriteFences {
 
     synchronized void forget(Set<Integer> collections) {
         changes.keySet().removeAll(collections);
+        promises.forget(collections);
     }
 }

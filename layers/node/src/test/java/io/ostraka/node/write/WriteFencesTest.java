@@ -146,4 +146,32 @@ class WriteFencesTest {
         exclusion.manyDocuments(COLLECTION, id);
         return fences.add(id, COLLECTION, exclusion, clock);
     }
+
+    @Test
+    void frequentFencesGetPromisesUntilAKeyChangeIsWanted() {
+        KeyPromises promises = fences.promises();
+        Duration half = Duration.ofMillis(FenceRequests.PROMISE_MILLIS / 2);
+        assertThat(promises.promise(COLLECTION, clock.nanos())).isFalse();
+        assertThat(promises.promise(COLLECTION, clock.nanos())).isTrue();
+        clock.advance(half);
+        assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
+        assertThat(promises.promise(COLLECTION, clock.nanos())).isFalse();
+
+        promises.extend(COLLECTION, clock.nanos());
+        clock.advance(half);
+        assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
+        clock.advance(half);
+        assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
+        promises.extend(COLLECTION, clock.nanos());
+        assertThat(fences.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
+    }
+
+    @Test
+    void aNewPrimaryWaitsOutThePromisesOfItsPredecessor() {
+        WriteFences later = new WriteFences(new LockTables(new Leadership(new UUID(0, 0), 2)));
+        later.promises().noteTime(clock.nanos());
+        assertThat(later.admitKeyChange(COLLECTION, RECORD, clock)).isFalse();
+        clock.advance(Duration.ofMillis(FenceRequests.PROMISE_MILLIS));
+        assertThat(later.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
+    }
 }

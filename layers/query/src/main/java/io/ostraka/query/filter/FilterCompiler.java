@@ -37,11 +37,8 @@ public final class FilterCompiler {
         return switch (filter) {
             case Filter.And(var all) ->
                 until(false, compileAll(cheapestFirst(EqualityLists.merge(all, true)), slots, context), context);
-            case Filter.Or(var any) ->
-                until(true, compileAll(EqualityLists.merge(any, false), slots, context), context);
-            case Filter.Nor(var none) ->
-                until(true, compileAll(EqualityLists.merge(none, false), slots, context), context)
-                        .negate();
+            case Filter.Or(var any) -> any(any, slots, context);
+            case Filter.Nor(var none) -> any(none, slots, context).negate();
             case Filter.Field(var path, var test) -> field(path, test, slots, context);
             case Filter.Expr expr -> {
                 Evaluator condition = new Evaluator(expr.expression(), slots, context);
@@ -59,6 +56,12 @@ public final class FilterCompiler {
                         .isPresent();
             case Filter.Always(var matches) -> _ -> matches;
         };
+    }
+
+    private static Predicate<PipelineRow> any(List<Filter> branches, Slots slots, RunContext context) {
+        List<Filter> merged = EqualityLists.merge(branches, false);
+        return KeyedBranches.of(merged, slots, context)
+                .orElseGet(() -> until(true, compileAll(merged, slots, context), context));
     }
 
     /** Moves costly conditions behind the others. An {@code $expr} keeps its place, because earlier ones may guard its errors. */

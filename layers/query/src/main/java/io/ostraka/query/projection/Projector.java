@@ -250,6 +250,16 @@ public final class Projector {
                 }
             }
             RawCursor field = row.find(slot);
+            if (row.sharesValues()
+                    && below.computes
+                    && root.size() >= Views.LARGE_BYTES
+                    && (field == null || !field.isArray())) {
+                // A computed value can be a large one of the row.
+                PipelineRow inner = row.below(
+                        below.slots, field != null && field.isDocument() ? field.document() : RawDocument.EMPTY);
+                change(inner, below);
+                return inner.whole();
+            }
             if (!reaches(field, below)) {
                 return keepsOthers ? null : Values.MISSING;
             }

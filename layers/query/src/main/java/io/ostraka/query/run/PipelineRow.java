@@ -82,9 +82,6 @@ public final class PipelineRow {
     /** Whether other rows carry the same large values, as after {@code $unwind}. Copying those for each row would take quadratic time. */
     private boolean sharesValues;
 
-    /** Whether {@link #sharing} has created the row. */
-    private boolean computed;
-
     /** The large values of a computed document that have no slot. The stored document has nulls in their places. */
     private Map<String, Change> carried = Map.of();
 
@@ -110,7 +107,7 @@ public final class PipelineRow {
         nextSequence = other.nextSequence;
         addedBytes = other.addedBytes;
         carried = other.carried;
-        computed = other.computed;
+
         sharesValues = true;
     }
 
@@ -128,7 +125,7 @@ public final class PipelineRow {
         }
         PipelineRow row = new PipelineRow(slots, small.build().withMetadata(metadata));
         row.sharesValues = true;
-        row.computed = true;
+
         row.carried = new HashMap<>();
         var _ = row.changes();
         large.forEach((name, change) -> {
@@ -140,6 +137,13 @@ public final class PipelineRow {
                 row.addedBytes += change.bytes;
             }
         });
+        return row;
+    }
+
+    /** Returns a row for a subdocument of this one. */
+    public PipelineRow below(Slots inner, RawDocument document) {
+        PipelineRow row = new PipelineRow(inner, document);
+        row.sharesValues = sharesValues;
         return row;
     }
 
@@ -270,10 +274,12 @@ public final class PipelineRow {
             values[found.length] = Views.of(stored);
         }
         BsonDocument base = requireNonNull(values[found.length]).asDocument();
-        // A computed document has no repeated names, and is small without the values that it carries.
-        BsonDocument fields = computed ? base : Views.shallowCopy(base);
-        if (fields == null || changes == null) {
-            return changes == null ? base : null;
+        if (changes == null) {
+            return base;
+        }
+        BsonDocument fields = Views.shallowCopy(base, addedBytes);
+        if (fields == null) {
+            return null;
         }
         for (Change change : changes) {
             if (change != null && change.encoded != null && !Views.keepsBytes(change.encoded)) {

@@ -23,6 +23,7 @@ import org.bson.BsonDocument;
 /** What a router's commands work with. */
 public record ClusterServices(
         ConflictQueue conflicts,
+        PromisedKeys promisedKeys,
         ConfigServers config,
         Shards shards,
         RoutingCache cache,
@@ -82,6 +83,7 @@ public record ClusterServices(
         RouterContexts contexts = new RouterContexts(time, clock, random, spill);
         return new ClusterServices(
                 new ConflictQueue(),
+                new PromisedKeys(),
                 config,
                 shards,
                 cache,

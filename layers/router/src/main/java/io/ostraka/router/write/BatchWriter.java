@@ -487,7 +487,7 @@ public final class BatchWriter {
                 case Route.Many many -> sendToMany(index, many, fence);
                 case Route.Indexed indexed -> sendIndexed(index, indexed, fence);
             }
-            if (!pending.contains(index) && !result.hasError(index) && !fence.releaseIntact()) {
+            if (!pending.contains(index) && !result.hasError(index) && !fence.releaseIntact(routing)) {
                 fail(
                         index,
                         ErrorCode.QUERY_PLAN_KILLED.because(

@@ -11,9 +11,12 @@ import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.PlacementVersion;
+import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.core.placement.ShardId;
 import io.ostraka.core.time.Timeouts;
 import io.ostraka.router.gather.ClusterServices;
+import io.ostraka.router.gather.PromisedKeys;
 import io.ostraka.router.gather.ScatterGather;
 import io.ostraka.router.gather.ShardAnswer;
 import io.ostraka.router.gather.ShardRequest;
@@ -25,6 +28,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
@@ -68,9 +72,14 @@ final class WriteFence implements AutoCloseable {
     private final Operation operation;
     private final CompletableFuture<Void> closed = new CompletableFuture<>();
     private final Map<ShardId, CommandException> failures = new HashMap<>();
+    private final PromisedKeys promises;
     private volatile Held held = Held.NONE;
 
+    /** Present if the write runs without a fence. {@link #held} then has the shards that gave the promise. */
+    private Optional<PromisedKeys.Promise> promise = Optional.empty();
+
     WriteFence(ClusterServices services, Routing routing, Operation operation) {
+        promises = services.promisedKeys();
         this.services = services;
         this.routing = routing;
         this.operation = operation;
@@ -84,7 +93,16 @@ final class WriteFence implements AutoCloseable {
                 || routing.table().orElseThrow().key().isOfId()) {
             return;
         }
-        Async.start("fence-renewal", this::renewUntilClosed);
+        // A write for fewer shards must not depend on the others, which it would ask if it outlasts the promise.
+        if (shards.containsAll(routing.shards())) {
+            promise = promises.find(
+                    routing.namespace(), version(), services.clock().nanos());
+        }
+        if (promise.isPresent()) {
+            relyOn(promise.get());
+            return;
+        }
+        Async.start("fence-renewal", () -> renewUntilClosed(RENEWAL_NANOS));
         Deadline deadline = Deadline.in(services.clock(), Timeouts.PLACEMENT.millis());
         long start = services.clock().nanos();
         for (int attempt = 1; !tryAcquire(shards, statement, services.clock().nanos() - start); attempt++) {
@@ -96,6 +114,18 @@ final class WriteFence implements AutoCloseable {
             }
             operation.sleep(Duration.ofMillis(Math.min(attempt, MAX_PAUSE_MILLIS)));
         }
+    }
+
+    private PlacementVersion version() {
+        return routing.table().orElseThrow().highest();
+    }
+
+    /** A shard treats the promise like a fence that it has lost: the write is intact as long as no key has changed there. */
+    private void relyOn(PromisedKeys.Promise given) {
+        Map<ShardId, Confirmed> confirmed = new ConcurrentHashMap<>();
+        given.terms().forEach((shard, term) -> confirmed.put(shard, new Confirmed(term, given.askedNanos(), true)));
+        held = new Held(services.ids().random(), List.copyOf(routing.shards()), confirmed, new AtomicBoolean());
+        Async.start("fence-renewal", () -> renewUntilClosed(PromisedKeys.PROMISE_NANOS / 4));
     }
 
     private boolean tryAcquire(Set<ShardId> shards, RawDocument statement, long waitedNanos) {
@@ -139,7 +169,22 @@ final class WriteFence implements AutoCloseable {
         held = new Held(
                 request.id(), List.copyOf(holding.keySet()), new ConcurrentHashMap<>(holding), new AtomicBoolean());
         ScatterGather.throwStale(answers);
+        rememberPromise(answers, sentNanos);
         return complete;
+    }
+
+    /** Every shard must have promised, because a write without a fence follows its ranges if they migrate. */
+    private void rememberPromise(List<ShardAnswer> answers, long sentNanos) {
+        Map<ShardId, Long> terms = new HashMap<>();
+        for (ShardAnswer answer : answers) {
+            if (answer instanceof ShardAnswer.Done done
+                    && BsonBoolean.TRUE.equals(done.reply().get(Acquire.PROMISED))) {
+                terms.put(done.shard(), term(done.reply()));
+            }
+        }
+        if (terms.keySet().containsAll(routing.shards())) {
+            promises.put(routing.namespace(), new PromisedKeys.Promise(version(), terms, sentNanos));
+        }
     }
 
     private static Optional<RawDocument> document(RawDocument parent, String name) {
@@ -155,15 +200,28 @@ final class WriteFence implements AutoCloseable {
 
     /** Lets a write proceed in a critical section that is waiting for this fence. */
     ShardRequest cover(ShardRequest write) {
-        return held.shards().contains(write.shard())
+        return promise.isEmpty() && held.shards().contains(write.shard())
                 ? write.withCommand(FenceRequests.addFence(write.command(), held.id()))
                 : write;
     }
 
-    /** Ends the fence. Returns false unless every shard confirms that no shard key has changed on it, and waits out an election for that. */
-    boolean releaseIntact() {
+    /**
+     * Ends the fence. Returns false unless every shard confirms that no shard key has changed on it, and waits out an election for that.
+     *
+     * @param latest the routing with which the write has ended
+     */
+    boolean releaseIntact(Routing latest) {
         Held ending = held;
         held = Held.NONE;
+        if (promise.isPresent()) {
+            boolean moved = !latest.table().map(RoutingTable::highest).equals(Optional.of(version()));
+            if (!moved && promise.get().holdsAt(services.clock().nanos())) {
+                return true;
+            }
+            Set<ShardId> shards = new TreeSet<>(ending.shards());
+            shards.addAll(latest.shards());
+            ending = new Held(ending.id(), List.copyOf(shards), ending.confirmed(), ending.broken());
+        }
         long left = TimeUnit.NANOSECONDS.toMillis(operation.deadline().nanosLeft());
         return renew(ending, true, Math.clamp(left, MESSAGE_TIMEOUT_MILLIS, Timeouts.PRIMARY.millis()))
                 && !ending.broken().get();
@@ -173,12 +231,14 @@ final class WriteFence implements AutoCloseable {
     private void release() {
         Held ending = held;
         held = Held.NONE;
-        var _ = renew(ending, true, MESSAGE_TIMEOUT_MILLIS);
+        if (promise.isEmpty()) {
+            var _ = renew(ending, true, MESSAGE_TIMEOUT_MILLIS);
+        }
     }
 
-    private void renewUntilClosed() {
+    private void renewUntilClosed(long intervalNanos) {
         Operation waiting = Operation.ofProcess(Renew.NAME, "admin", Deadline.never(services.clock()));
-        while (!waiting.waitFor(closed, RENEWAL_NANOS)) {
+        while (!waiting.waitFor(closed, intervalNanos)) {
             var _ = renew(held, false, MESSAGE_TIMEOUT_MILLIS);
         }
     }
@@ -217,7 +277,9 @@ final class WriteFence implements AutoCloseable {
     private boolean confirm(Held fence, ShardId shard, RawDocument reply, long sentNanos) {
         Confirmed last = fence.confirmed().getOrDefault(shard, new Confirmed(NO_TERM, 0, false));
         long term = term(reply);
-        boolean lasted = last.isLeased() && services.clock().nanos() - last.nanos() < LEASE_NANOS;
+        boolean lasted = last.isLeased()
+                && services.clock().nanos() - last.nanos()
+                        < (promise.isPresent() ? PromisedKeys.PROMISE_NANOS : LEASE_NANOS);
         fence.confirmed().put(shard, new Confirmed(term, sentNanos, lasted && term == last.term()));
         return BsonBoolean.TRUE.equals(reply.get(Renew.INTACT))
                 && (term == last.term()

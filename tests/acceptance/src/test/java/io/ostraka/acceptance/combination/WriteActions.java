@@ -13,7 +13,9 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.error.ErrorLabels;
 import java.util.ArrayList;
+import java.util.LinkedHashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.function.Consumer;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -47,6 +49,13 @@ final class WriteActions {
                     WriteActions::repeatId),
             new Action("update many", 5, "update", EXISTS, WriteActions::updateMany),
             new Action("upsert", 2, "", EXISTS, WriteActions::upsert),
+            new Action("upsert a batch", 3, "", EXISTS, WriteActions::upsertBatch),
+            new Action(
+                    "repeat an import",
+                    2,
+                    "",
+                    HAS_DOCUMENTS.and(turn -> !turn.collection().isTimeSeries() && !turn.collection().isCapped),
+                    WriteActions::repeatImport),
             new Action("change keys", 3, "findAndModify", HAS_DOCUMENTS, WriteActions::changeKeys),
             new Action("delete many", 5, "delete", EXISTS, WriteActions::deleteMany),
             new Action("bulk write", 2, "bulkWrite", HAS_DOCUMENTS, WriteActions::bulkWrite),
@@ -153,6 +162,53 @@ final class WriteActions {
                 .as("%s", reply)
                 .isEqualTo(turn.collection().find(id(document)).isEmpty());
         turn.collection().put(document);
+    }
+
+    /** Increments documents and inserts new ones in one batch, by their {@code _id} alone or with all possible key fields. */
+    private static void upsertBatch(Turn turn) {
+        Map<Integer, BsonDocument> documents = new LinkedHashMap<>();
+        for (int i = turn.random().nextInt(2, 24); i > 0; i--) {
+            BsonDocument document = turn.collection()
+                    .sample(turn.random())
+                    .filter(_ -> turn.random().nextBoolean() && !turn.collection().isCapped)
+                    .map(stored -> edited(stored, WriteActions::increment))
+                    .orElseGet(() -> turn.model().newDocument(turn.random()));
+            documents.put(id(document), document);
+        }
+        boolean byId = turn.random().nextBoolean();
+        List<BsonDocument> updates = new ArrayList<>();
+        for (BsonDocument document : documents.values()) {
+            BsonDocument filter = json("{_id: %d}", id(document));
+            if (!byId) {
+                filter.append("k", document.get("k")).append("g", document.get("g"));
+            }
+            updates.add(json("{q: %s, u: %s, upsert: true}", filter, document));
+        }
+        BsonDocument command = json(
+                        "{update: '%s', ordered: %b}",
+                        turn.name(), turn.random().nextBoolean())
+                .append("updates", array(updates));
+        assertCount(turn.cluster().write(turn.database(), command), "n", updates.size());
+        documents.values().forEach(turn.collection()::put);
+    }
+
+    /** Inserts new documents among stored ones and repeated {@code _id}s, without an order. */
+    private static void repeatImport(Turn turn) {
+        List<BsonDocument> added = new ArrayList<>();
+        List<BsonDocument> documents = new ArrayList<>();
+        for (int i = turn.random().nextInt(1, 10); i > 0; i--) {
+            BsonDocument stored = turn.collection().sample(turn.random()).orElseThrow();
+            added.add(turn.model().newDocument(turn.random()));
+            documents.add(added.getLast());
+            documents.add(
+                    turn.random().nextBoolean()
+                            ? stored
+                            : turn.model().newDocument(turn.random()).append("_id", stored.get("_id")));
+        }
+        BsonDocument command =
+                json("{insert: '%s', ordered: false}", turn.name()).append("documents", array(documents));
+        assertDuplicate(() -> turn.cluster().write(turn.database(), command));
+        added.forEach(turn.collection()::put);
     }
 
     private static void changeKeys(Turn turn) {

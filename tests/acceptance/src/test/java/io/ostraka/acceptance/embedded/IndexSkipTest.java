@@ -198,4 +198,28 @@ class IndexSkipTest {
         assertThat(distinct("sharded", "k", "{}"))
                 .isEqualTo(BsonArray.parse("[1, 2]").getValues());
     }
+
+    @ParameterizedTest
+    @ValueSource(strings = {"'g_1_k_-1_t_1'", "{g: 1, k: -1, t: 1}"})
+    void aHintedDistinctSkipsEqualKeys(String hint) {
+        String command = "{distinct: 'indexed', key: 'g', hint: " + hint + "}";
+        assertThat(explain(command)).contains("DISTINCT_SCAN");
+        assertThat(database.runCommand(BsonDocument.parse(command)).getList("values", Integer.class))
+                .containsExactly(0, 1, 2);
+        assertThat(explain("{distinct: 'indexed', key: 'g', hint: {n: 1}}")).doesNotContain("DISTINCT_SCAN");
+    }
+
+    @ParameterizedTest
+    @CsvSource({"7, true", "{$gt: 190}, true", "\"S3\", false"})
+    void aWildcardIndexServesAnotherCollationUnlessStringsAreCompared(String condition, boolean indexed) {
+        collection("wild").drop();
+        collection("wild").insertMany(collection("plain").find().limit(300).into(new ArrayList<>()));
+        String find =
+                "{find: 'wild', filter: {k: " + condition + "}, sort: {t: 1}, collation: {locale: 'en', strength: 2}}";
+        Object expected = database.runCommand(BsonDocument.parse(find)).get("cursor");
+        collection("wild").createIndex(BsonDocument.parse("{'$**': 1}"));
+
+        assertThat(database.runCommand(BsonDocument.parse(find)).get("cursor")).isEqualTo(expected);
+        assertThat(explain(find).contains("$_path")).isEqualTo(indexed);
+    }
 }

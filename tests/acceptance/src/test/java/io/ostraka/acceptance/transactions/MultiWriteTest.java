@@ -65,6 +65,37 @@ class MultiWriteTest {
         assertThat(things.distinct("n", Integer.class)).containsExactly(updates.get());
     }
 
+    /** Frequent updates run without fences until the first key change. */
+    @Test
+    void updatesWithoutFencesReachEachDocumentOnceBesideMigrationsAndTheFirstKeyChange() {
+        AtomicInteger updates = new AtomicInteger();
+        try (var _ = new Repeating(1, _ -> updateAll(updates))) {
+            for (int i = 0; i < 4; i++) {
+                int before = updates.get();
+                Awaiting.await(() -> updates.get() > before + 3);
+                data.admin(
+                        "{moveChunk: '@db.things', find: {k: 15}, to: 'shard" + i % 2 * 2 + "', _waitForDelete: true}");
+            }
+            try (var moves = new Repeating(2, this::changeKey)) {
+                Awaiting.await(() -> moves.hasRun(5));
+            }
+        }
+        assertThat(things.distinct("n", Integer.class)).containsExactly(updates.get());
+    }
+
+    @Test
+    void aKeyChangeAfterFrequentUpdatesDoesNotAbortItsTransaction() {
+        for (int i = 0; i < 3; i++) {
+            updateAll(new AtomicInteger());
+        }
+        try (ClientSession session = client.startSession()) {
+            session.startTransaction();
+            things.updateOne(session, eq("k", 1), set("k", 25));
+            session.commitTransaction();
+        }
+        assertThat(things.countDocuments(eq("k", 25))).isEqualTo(2);
+    }
+
     @Test
     void anUpdateThatAGlobalIndexTargetsFollowsItsDocument() {
         things.updateMany(new Document(), List.of(Document.parse("{$set: {name: '$_id'}}")));

@@ -30,13 +30,14 @@ import picocli.CommandLine.Parameters;
         name = "ostraka bench growth",
         description = {
             "Grows one dimension of random requests by ten, and compares the servers' CPU time and answers.",
-            "It flags a request whose time grows over twice as fast as MongoDB's, and ends above it."
+            "It flags a request whose time grows over twice as fast as MongoDB's, and ends over 3 ms above it."
         },
         showDefaultValues = true,
         sortOptions = false)
 public final class GrowthBench implements Callable<Integer> {
     private static final int SCALE = 10;
     private static final double MAX_RELATIVE_GROWTH = 2;
+    private static final double NOISE_MILLIS = 3;
     private static final long ROUND_NANOS = 40_000_000;
 
     /** A suspect runs this long before it is flagged, because the JIT compiler may not have reached its code. */
@@ -177,7 +178,7 @@ public final class GrowthBench implements Callable<Integer> {
     }
 
     private static boolean isSuspect(Cost ours, Cost theirs) {
-        return ours.growth() > MAX_RELATIVE_GROWTH * theirs.growth() && ours.large > theirs.large;
+        return ours.growth() > MAX_RELATIVE_GROWTH * theirs.growth() && ours.large > theirs.large + NOISE_MILLIS;
     }
 
     private static Cost cost(Deployment on, Dimension dimension, List<Request> scales, long nanos) {

@@ -16,6 +16,9 @@ public final class FenceRequests {
     /** How long a fence lasts after its router's last message. */
     public static final long LEASE_MILLIS = 15_000;
 
+    /** How long a shard's promise lasts that no shard key of a collection changes. Until then, a write needs no fence there. */
+    public static final long PROMISE_MILLIS = 1_000;
+
     /** The field of both replies with the term of the shard's primary. */
     public static final String TERM = "term";
 
@@ -24,7 +27,8 @@ public final class FenceRequests {
     private FenceRequests() {}
 
     /**
-     * Sets a fence on a shard. The reply has {@code held: false} if the router must release its other fences and try again.
+     * Sets a fence on a shard. The reply has {@code held: false} if the router must release its other fences and try again, and
+     * {@code promised: true} if no shard key will change for {@link #PROMISE_MILLIS}.
      *
      * @param filter the write's filter, which with its collation and variables selects the running key changes to wait for
      * @param waitedNanos the time since the write's first attempt to set its fences
@@ -38,6 +42,7 @@ public final class FenceRequests {
             long waitedNanos) {
         public static final String NAME = "_shardsvrAcquireFence";
         public static final String HELD = "held";
+        public static final String PROMISED = "promised";
 
         public static Acquire parse(Fields fields) {
             return new Acquire(
@@ -61,7 +66,7 @@ public final class FenceRequests {
         }
     }
 
-    /** Extends or ends a fence. The reply has {@code intact: false} if a shard key may have changed since the fence was set. */
+    /** Extends or ends a fence, or extends the promise under which a write runs without one. The reply has {@code intact: false} if a shard key may have changed since the fence was set. */
     public record Renew(Namespace namespace, long id, boolean releases) {
         public static final String NAME = "_shardsvrRenewFence";
         public static final String INTACT = "intact";

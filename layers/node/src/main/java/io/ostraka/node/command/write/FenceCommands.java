@@ -8,6 +8,8 @@ import io.ostraka.command.request.write.FenceRequests.Acquire;
 import io.ostraka.command.request.write.FenceRequests.Renew;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.error.CommandException;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
@@ -19,6 +21,7 @@ import io.ostraka.node.prepared.PreparedReads;
 import io.ostraka.node.prepared.ReadScope;
 import io.ostraka.node.view.Snapshot;
 import io.ostraka.node.view.Snapshots;
+import io.ostraka.node.view.StoredFormat;
 import io.ostraka.node.write.DocumentOwnership;
 import io.ostraka.node.write.PrimaryState;
 import io.ostraka.node.write.WriteFences;
@@ -54,20 +57,43 @@ public final class FenceCommands {
                 CommandSpec.internal(Acquire.NAME, CommandRequirements.Kind.READ, Acquire::parse)
                         .handleRaw((request, operation) -> {
                             PrimaryState primary = units.primary();
-                            return reply(Acquire.HELD, acquire(primary, request, operation), primary);
+                            boolean held = acquire(primary, request, operation);
+                            return reply(Acquire.HELD, held, primary)
+                                    .put(Acquire.PROMISED, held && promise(primary, request, operation))
+                                    .build();
                         }),
                 CommandSpec.internal(Renew.NAME, CommandRequirements.Kind.CONTROL, Renew::parse)
                         .handleRaw((request, operation) -> {
                             PrimaryState primary = units.primary();
-                            return reply(Renew.INTACT, renew(primary.fences(), request, operation), primary);
+                            return reply(Renew.INTACT, renew(primary.fences(), request, operation), primary)
+                                    .build();
                         }));
     }
 
-    private static RawDocument reply(String field, boolean value, PrimaryState primary) {
+    private static RawBuilder reply(String field, boolean value, PrimaryState primary) {
         return new RawBuilder()
                 .put(field, value)
-                .put(FenceRequests.TERM, primary.leadership().term())
-                .build();
+                .put(FenceRequests.TERM, primary.leadership().term());
+    }
+
+    /** Returns whether the fence comes with a promise. A transaction that an earlier primary has prepared may change a key. */
+    private boolean promise(PrimaryState primary, Acquire request, Operation operation) {
+        Optional<CollectionEntry> collection = snapshots.catalog().find(request.namespace());
+        long now = operation.deadline().clock().nanos();
+        if (collection.isEmpty()
+                || !DataFormat.KEY_PROMISES.isAllowedIn(StoredFormat.read(snapshots))
+                || !primary.fences().promises().promise(collection.get().ident(), now)
+                || snapshots.prepared().stream()
+                        .anyMatch(each -> Long.compareUnsigned(each.time(), primary.firstTime()) <= 0)) {
+            return false;
+        }
+        try {
+            // A successor keeps only the promises from before its election.
+            units.confirmLeadership(primary, operation);
+            return true;
+        } catch (CommandException unconfirmed) {
+            return false;
+        }
     }
 
     /** Returns false rather than wait for a critical section, which may be waiting for the same write's fence on another shard. */
@@ -164,11 +190,16 @@ public final class FenceCommands {
         boolean held = request.releases()
                 ? fences.release(request.id())
                 : fences.renew(request.id(), operation.deadline().clock());
-        return held
-                || snapshots
-                        .catalog()
-                        .find(request.namespace())
-                        .filter(entry -> fences.hasAdmittedKeyChange(entry.ident()))
-                        .isEmpty();
+        Optional<CollectionEntry> collection = snapshots.catalog().find(request.namespace());
+        if (held || collection.isEmpty()) {
+            return true;
+        }
+        if (!request.releases()) {
+            fences.promises()
+                    .extend(
+                            collection.get().ident(),
+                            operation.deadline().clock().nanos());
+        }
+        return !fences.hasAdmittedKeyChange(collection.get().ident());
     }
 }

@@ -1,0 +1,75 @@
+package io.ostraka.query;
+
+import static org.assertj.core.api.Assertions.assertThat;
+
+import io.ostraka.core.bson.RawBuilder;
+import io.ostraka.core.bson.RawDocument;
+import io.ostraka.query.pipeline.Pipeline;
+import io.ostraka.query.run.DocumentStream;
+import io.ostraka.testing.Seeds;
+import java.util.ArrayList;
+import java.util.List;
+import java.util.Random;
+import org.junit.jupiter.api.Test;
+
+/** Rows that share large values after {@code $unwind} have the bytes that they would have if each stage encoded them. */
+class SharedRowsTest {
+    private static final String TEXT = "'" + "x".repeat(3_000) + "'";
+    private static final List<String> UNWINDS = List.of(
+            "{$unwind: '$a'}",
+            "{$unwind: {path: '$o.a', includeArrayIndex: 'o.i'}}",
+            "{$unwind: '$o.a'}",
+            "{$unwind: {path: '$o.p.a', preserveNullAndEmptyArrays: true}}");
+    private static final List<String> STAGES = List.of(
+            "{$set: {'o.x': '$a', y: '$o.a'}}",
+            "{$set: {'o.p.text': 1, text: '$o.text'}}",
+            "{$set: {all: '$$ROOT', o: {inner: '$o', n: 1}}}",
+            "{$unset: ['o.text', 'n']}",
+            "{$unset: 'text'}",
+            "{$set: {y: {z: {text: '$text'}, o: '$o'}}}",
+            "{$project: {'o.p': 1, 'o.a': 1, text: 1, n: {$bsonSize: '$$ROOT'}}}",
+            "{$match: {'o.a.k': {$ne: 1}, 'o.p.text': {$exists: true}}}",
+            "{$match: {'o.p.a': {$ne: 2}}}",
+            "{$sort: {'o.a.k': -1, 'o.p.a': -1}}",
+            "{$replaceWith: {$mergeObjects: ['$$ROOT', {n: 2, z: '$text'}]}}",
+            "{$replaceWith: {$mergeObjects: [{first: 1}, '$$ROOT', '$o']}}",
+            "{$replaceWith: {$unsetField: {input: '$$ROOT', field: 'a'}}}",
+            "{$set: {names: {$map: {input: {$objectToArray: '$$ROOT'}, in: '$$this.k'}}}}",
+            "{$group: {_id: '$a', o: {$last: '$o'}, all: {$push: '$$ROOT'}}}");
+
+    private static List<RawDocument> run(List<String> stages, List<RawDocument> input) {
+        return Pipeline.parse(TestRun.docs(stages.toString()))
+                .open(DocumentStream.of(input), TestRun.CONTEXT)
+                .toList();
+    }
+
+    @Test
+    void randomPipelinesGiveTheResultsOfTheirSingleStages() {
+        List<RawDocument> input = new ArrayList<>(TestRun.docs("[{n: 1, a: [1, {k: 2}], text: " + TEXT + ", o: {text: "
+                + TEXT + ", a: [{k: 1}, {k: 2}, 3], p: {a: [1, 2], text: " + TEXT + "}, last: 1}, end: true}]"));
+        RawDocument first = input.getFirst();
+        RawDocument repeated = new RawBuilder()
+                .elements(first.find("o").document())
+                .put("last", 2)
+                .build();
+        input.add(new RawBuilder()
+                .put("o", repeated)
+                .put("n", 1)
+                .put("n", 2)
+                .element(first.find("a"))
+                .build());
+        Random random = new Random(Seeds.fresh());
+        for (int round = 0; round < 500; round++) {
+            List<String> stages = new ArrayList<>(List.of(UNWINDS.get(random.nextInt(UNWINDS.size()))));
+            for (int i = random.nextInt(4); i >= 0; i--) {
+                List<String> choices = random.nextInt(5) == 0 ? UNWINDS : STAGES;
+                stages.add(choices.get(random.nextInt(choices.size())));
+            }
+            List<RawDocument> expected = input;
+            for (String stage : stages) {
+                expected = run(List.of(stage), expected);
+            }
+            assertThat(run(stages, input)).as("%s", stages).containsExactlyInAnyOrderElementsOf(expected);
+        }
+    }
+}
