@@ -4,6 +4,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.model.CollectionInfo;
 import io.ostraka.lab.model.Formats;
+import io.ostraka.lab.model.Product;
 import io.ostraka.lab.model.Query;
 import io.ostraka.lab.model.Sample;
 import io.ostraka.lab.model.SampledDocument;
@@ -52,12 +53,15 @@ public record Broadcast(String shape, double share, String advice, Set<String> i
                                     : Targeter.suggestGlobalIndex(routing, query.filter())
                                             .map(BsonDocument::keySet)
                                             .orElse(Set.of());
+                    boolean byId = indexable.contains("_id")
+                            && analysis.scenario().target() == Product.OSTRAKA
+                            && !query.flags().contains(Query.Flag.MAY_LAG);
                     broadcasts.add(new Broadcast(
                             shape,
                             tally.broadcastShare()
                                     * tally.count()
                                     / analysis.data().queries().size(),
-                            cost(tally, candidate) + "; " + advice(query, candidate.key(), identifies, reason),
+                            cost(tally, candidate) + "; " + advice(query, candidate.key(), identifies, byId, reason),
                             indexable));
                 }));
         return broadcasts;
@@ -82,7 +86,7 @@ public record Broadcast(String shape, double share, String advice, Set<String> i
                 >= 0.99 * documents.size();
     }
 
-    private static String advice(Query query, ShardKey key, boolean identifies, String reason) {
+    private static String advice(Query query, ShardKey key, boolean identifies, boolean byId, String reason) {
         FieldPath leading = FieldPath.of(key.fields().getFirst());
         if (query.assignments().values().containsKey(leading) && !query.modifies(leading)) {
             return "add " + Formats.name(leading.text()) + " to the filter, with its value before the update";
@@ -97,8 +101,9 @@ public record Broadcast(String shape, double share, String advice, Set<String> i
         if (FilterPrinter.print(query.filter()).isEmpty()) {
             return "it stays broadcast, because no key can target an empty filter";
         }
-        return identifies
+        String outcome = identifies
                 ? "it stays broadcast, because it does not select by " + field
                 : "it stays broadcast unless the application knows " + field + " and adds it to the filter";
+        return byId ? "a global index on _id would target it; without one, " + outcome : outcome;
     }
 }

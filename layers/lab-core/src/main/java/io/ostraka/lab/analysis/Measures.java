@@ -36,6 +36,7 @@ public record Measures(
         Growth growth,
         QueryRouting routing,
         double keyUpdateShare,
+        IdWrites idWrites,
         Optional<Double> tenantsAffected,
         ShardLoad load,
         Optional<String> assumedRising) {
@@ -48,14 +49,16 @@ public record Measures(
                 QueryRouting.of(growth.table(), data.collection(), data.queries(), lookups, scenario.shards());
         double keyUpdateShare =
                 share(data.queries(), query -> query.write() && paths.stream().anyMatch(query::modifies));
+        IdWrites idWrites = IdWrites.of(key, data, scenario.target());
         return new Measures(
                 key,
                 ValueStatistics.of(key, data.sample(), keys, scenario),
                 growth,
                 routing,
                 keyUpdateShare,
+                idWrites,
                 scenario.tenant().map(tenant -> tenantsAffected(tenant, data.sample(), keys, growth.table())),
-                ShardLoad.of(key, growth, routing.all(), keyUpdateShare, data, scenario.shards()),
+                ShardLoad.of(key, growth, routing.all(), keyUpdateShare, idWrites, data, scenario.shards()),
                 assumedRising);
     }
 

@@ -166,6 +166,12 @@ final class Scorer {
     private void scoreOperation(FieldUsage usage) {
         ShardKey key = measures.key();
         ValueStatistics values = measures.values();
+        add(
+                "unique ids",
+                measures.load().penalty(measures.load().uniqueIds()),
+                "keeping _id unique makes " + percent(measures.idWrites().documentShare())
+                        + " of the inserts and deletes transactions across shards",
+                false);
         double migrated = measures.growth().migratedShare();
         add(
                 "migrations",

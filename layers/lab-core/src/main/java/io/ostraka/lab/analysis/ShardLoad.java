@@ -13,10 +13,17 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param insertShare the share of inserts in the workload
  * @param keyUpdates the load of the transactions that move documents whose key changes
+ * @param uniqueIds the load of the entries that keep chosen {@code _id}s unique
  */
 @NullMarked
 public record ShardLoad(
-        int shards, double insertShare, double hotInserts, double scatterGather, double hotQueries, double keyUpdates) {
+        int shards,
+        double insertShare,
+        double hotInserts,
+        double scatterGather,
+        double hotQueries,
+        double keyUpdates,
+        double uniqueIds) {
     /** The requests that a second participant adds to a write: its statement and the two-phase commit. */
     public static final int DISTRIBUTED_WRITE_REQUESTS = 4;
 
@@ -28,14 +35,21 @@ public record ShardLoad(
 
     /** Computes the load. If the input does not show the share of inserts, this is the worse of a low and a high one. */
     static ShardLoad of(
-            ShardKey key, Growth growth, QueryRouting.Tally queries, double keyUpdateShare, Dataset data, int shards) {
+            ShardKey key,
+            Growth growth,
+            QueryRouting.Tally queries,
+            double keyUpdateShare,
+            IdWrites idWrites,
+            Dataset data,
+            int shards) {
         double even = 1.0 / shards;
+        double uniqueIds = idWrites.requests() / shards;
         int perPeriod = growth.periodInserts();
         double inserts = Math.max(
                 excess(growth.hottestInsertShare(), even, perPeriod, shards),
                 excess(growth.latestInsertShare(), even, growth.latestInserts() / 2, shards));
         if (queries.count() == 0) {
-            return new ShardLoad(shards, 1, inserts, 0, 0, 0);
+            return new ShardLoad(shards, 1, inserts, 0, 0, 0, uniqueIds);
         }
         double mean = queries.meanShards() / shards;
         double skew = ShardLogs.distortsSkew(data, key)
@@ -45,12 +59,7 @@ public record ShardLoad(
         double assumed = inserts > 0 && inserts + ROUNDING > mean - even + skew + moves
                 ? 1 - MIN_ASSUMED_SHARE
                 : MIN_ASSUMED_SHARE;
-        double share = data.inserts() == 0
-                ? assumed
-                : Math.clamp(
-                        (double) data.inserts() / (data.inserts() + data.totalQueries()),
-                        MIN_LOGGED_SHARE,
-                        1 - MIN_LOGGED_SHARE);
+        double share = data.inserts() == 0 ? assumed : loggedInsertShare(data);
         // An upsert may insert. Routing it against the final chunks hides the hot shard that it met at the time.
         double upserts = data.inserts() == 0 ? 0 : Math.max(0, queries.targetedUpsertShare() * inserts - skew);
         return new ShardLoad(
@@ -59,7 +68,15 @@ public record ShardLoad(
                 share * inserts + (1 - share) * upserts,
                 (1 - share) * Math.max(0, mean - even),
                 (1 - share) * skew,
-                (1 - share) * moves);
+                (1 - share) * moves,
+                uniqueIds);
+    }
+
+    static double loggedInsertShare(Dataset data) {
+        return Math.clamp(
+                (double) data.inserts() / (data.inserts() + data.totalQueries()),
+                MIN_LOGGED_SHARE,
+                1 - MIN_LOGGED_SHARE);
     }
 
     /** Returns by how much the largest of the shards' shares exceeds their mean, beyond what chance explains. */
@@ -74,7 +91,7 @@ public record ShardLoad(
     }
 
     public double total() {
-        return even() + hotInserts + scatterGather + hotQueries + keyUpdates;
+        return even() + hotInserts + scatterGather + hotQueries + keyUpdates + uniqueIds;
     }
 
     /** Returns the penalty for one of the causes. Together they leave a quarter of the score if one shard gets everything. */

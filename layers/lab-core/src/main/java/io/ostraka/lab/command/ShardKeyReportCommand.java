@@ -9,6 +9,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.IdHash;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.core.time.Clock;
@@ -38,6 +39,7 @@ import java.util.concurrent.atomic.AtomicLong;
 import java.util.concurrent.atomic.AtomicReference;
 import java.util.function.Consumer;
 import java.util.function.Supplier;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.Document;
@@ -157,7 +159,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     .map(listed -> listed.getDocument("options"))
                     .findFirst()
                     .orElseGet(BsonDocument::new);
-            Optional<ShardKey> key = all(
+            Optional<BsonDocument> sharded = all(
                             "config",
                             new Document("find", "collections")
                                     .append(
@@ -165,8 +167,10 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                                             new Document("_id", namespace.toString())
                                                     .append("unsplittable", new Document("$ne", true))))
                     .stream()
-                    .map(stored -> ShardKey.parse(stored.getDocument("key")))
                     .findFirst();
+            Optional<ShardKey> key = sharded.map(stored -> ShardKey.parse(stored.getDocument("key")));
+            boolean allowsRepeatedIds = sharded.isPresent()
+                    && BsonBoolean.FALSE.equals(sharded.get().get(IdHash.OPTION));
             List<String> colocated = ColocatedCollections.of(
                     namespace, filter -> all("config", new Document("find", "collections").append("filter", filter)));
             Document names = new Document("$in", colocated.isEmpty() ? List.of(namespace.toString()) : colocated);
@@ -175,7 +179,7 @@ public final class ShardKeyReportCommand extends DeclaredCommand<Namespace> {
                     new Document("find", "tags")
                             .append("filter", new Document("ns", names))
                             .append("limit", 1));
-            return new CollectionInfo(namespace, indexes, options, key, !zones.isEmpty(), colocated);
+            return new CollectionInfo(namespace, indexes, options, key, !zones.isEmpty(), colocated, allowsRepeatedIds);
         }
 
         private Sample documents(CollectionInfo info, Diagnostics diagnostics) {

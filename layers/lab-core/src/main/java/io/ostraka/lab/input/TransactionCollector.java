@@ -28,6 +28,7 @@ final class TransactionCollector {
     private static final class OpenTransaction {
         private final String database;
         private final Set<String> collections = new TreeSet<>();
+        private final Set<String> insertsOrDeletes = new TreeSet<>();
         private final Map<BsonValue, Map<String, Set<String>>> shared = new TreeMap<>(ValueOrder.ORDER);
         private boolean hasValues;
 
@@ -56,7 +57,7 @@ final class TransactionCollector {
 
         TransactionShape shape() {
             return new TransactionShape(
-                    collections, hasValues ? new LinkedHashSet<>(shared.values()) : Set.of(Map.of()));
+                    collections, hasValues ? new LinkedHashSet<>(shared.values()) : Set.of(Map.of()), insertsOrDeletes);
         }
     }
 
@@ -77,6 +78,9 @@ final class TransactionCollector {
                 _ -> new OpenTransaction(statement.database()));
         if (transaction.collections.size() < MAX_COLLECTIONS) {
             transaction.collections.add(statement.collection());
+            if (statement.isInsert() || statement.name().equals("delete")) {
+                transaction.insertsOrDeletes.add(statement.collection());
+            }
             valuesOf(statement).forEach(values -> transaction.add(statement.collection(), values));
         }
         if (open.size() > MAX_OPEN) {

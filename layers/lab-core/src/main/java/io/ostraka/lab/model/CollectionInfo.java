@@ -18,6 +18,7 @@ import org.jspecify.annotations.NullMarked;
  * @param options as {@code listCollections} returns them
  * @param hasZones whether the collection or its colocation group has zone ranges
  * @param colocated the sorted namespaces of its colocation group, including its own; empty if it has no group
+ * @param allowsRepeatedIds whether it is sharded with {@code uniqueIds: false}, which a new key keeps
  */
 @NullMarked
 public record CollectionInfo(
@@ -26,7 +27,8 @@ public record CollectionInfo(
         BsonDocument options,
         Optional<ShardKey> currentKey,
         boolean hasZones,
-        List<String> colocated) {
+        List<String> colocated,
+        boolean allowsRepeatedIds) {
     public Optional<RawDocument> collation() {
         return options.isDocument("collation")
                 ? Optional.of(Query.portableCollation(options.getDocument("collation")))

@@ -10,9 +10,11 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param sharedValues for each value that all statements contain, the fields that hold it, by collection. A collection
  *     whose statements were logged without values is absent.
+ * @param insertsOrDeletes the collections in which it inserts or deletes documents
  */
 @NullMarked
-public record TransactionShape(Set<String> collections, Set<Map<String, Set<String>>> sharedValues) {
+public record TransactionShape(
+        Set<String> collections, Set<Map<String, Set<String>>> sharedValues, Set<String> insertsOrDeletes) {
 
     /** Returns whether a shape is common enough to relate fields. Rare shapes come from values that are equal by chance. */
     public static boolean isFrequent(long count, long total) {

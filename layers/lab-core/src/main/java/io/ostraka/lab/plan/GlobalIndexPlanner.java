@@ -4,6 +4,7 @@ import io.ostraka.core.path.FieldPath;
 import io.ostraka.lab.analysis.Analysis;
 import io.ostraka.lab.analysis.Broadcast;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.analysis.IdWrites;
 import io.ostraka.lab.analysis.KeyRules;
 import io.ostraka.lab.analysis.ShardLoad;
 import io.ostraka.lab.model.CollectionInfo;
@@ -26,6 +27,9 @@ import org.jspecify.annotations.NullMarked;
 final class GlobalIndexPlanner {
     private static final int MAX_LOOKUP_INDEXES = 2;
     private static final double MIN_SAVING = 0.15;
+
+    /** The requests that a participant adds to a write that already is a transaction: its statement, prepare and commit. */
+    private static final int FURTHER_PARTICIPANT_REQUESTS = 3;
 
     private final Analysis analysis;
     private final CollectionInfo collection;
@@ -58,20 +62,23 @@ final class GlobalIndexPlanner {
         // The candidate's load counts lookups by existing indexes, but not their writes.
         double load = base.total()
                 - existing.stream()
-                        .mapToDouble(index -> rate(index, base, List.of()).saving())
+                        .mapToDouble(index -> rate(index, candidate, List.of()).saving())
                         .sum();
         for (BsonDocument index : unique) {
-            load -= rate(index, base, broadcasts).saving();
+            load -= rate(index, candidate, broadcasts).saving();
             broadcasts.removeIf(broadcast -> shardsByShape(index).containsKey(broadcast.shape()));
+        }
+        // With any global index, the inserts of chosen _ids no longer commit in one step.
+        double firstIndexLoad = candidate.measures().idWrites().inserts()
+                * (ShardLoad.DISTRIBUTED_WRITE_REQUESTS - IdWrites.ONE_STEP_REQUESTS)
+                / base.shards();
+        boolean indexed = !unique.isEmpty() || !existing.isEmpty();
+        if (indexed) {
+            load += firstIndexLoad;
         }
         List<KeyChoice> choices = new ArrayList<>();
         choices.add(new KeyChoice(
-                candidate,
-                unique,
-                List.of(),
-                !unique.isEmpty() || !existing.isEmpty(),
-                List.copyOf(broadcasts),
-                Math.max(base.even(), load)));
+                candidate, unique, List.of(), indexed, List.copyOf(broadcasts), Math.max(base.even(), load)));
         List<LookupIndex> proposed = new ArrayList<>();
         while (supported && proposeIndexes && proposed.size() < MAX_LOOKUP_INDEXES) {
             LookupIndex best = broadcasts.stream()
@@ -80,14 +87,16 @@ final class GlobalIndexPlanner {
                     .filter(field -> field.matches("[^$.]+(\\.[^$.]+)*"))
                     .map(this::indexOn)
                     .filter(index -> !existing.contains(index))
-                    .map(index -> rate(index, base, broadcasts))
+                    .map(index -> rate(index, candidate, broadcasts))
                     .max(Comparator.comparingDouble(LookupIndex::saving))
                     .orElse(null);
-            if (best == null || best.saving() < MIN_SAVING * load) {
+            double added = indexed ? 0 : firstIndexLoad;
+            if (best == null || best.saving() - added < MIN_SAVING * load) {
                 break;
             }
             proposed.add(best);
-            load -= best.saving();
+            load += added - best.saving();
+            indexed = true;
             broadcasts.removeIf(
                     broadcast -> shardsByShape(indexOn(best.field())).containsKey(broadcast.shape()));
             choices.add(new KeyChoice(
@@ -113,7 +122,8 @@ final class GlobalIndexPlanner {
                 index, _ -> IndexedLookups.shardsByShape(index, analysis.data(), analysis.scenario()));
     }
 
-    private LookupIndex rate(BsonDocument index, ShardLoad load, List<Broadcast> broadcasts) {
+    private LookupIndex rate(BsonDocument index, Candidate candidate, List<Broadcast> broadcasts) {
+        ShardLoad load = candidate.measures().load();
         double queryShare = 1 - load.insertShare();
         double served = 0;
         double requests = 0;
@@ -134,11 +144,15 @@ final class GlobalIndexPlanner {
         double inserts =
                 analysis.data().inserts() == 0 && !queries.isEmpty() ? ShardLoad.MIN_ASSUMED_SHARE : load.insertShare();
         double writes = inserts + (1 - inserts) * changes / Math.max(1, queries.size());
+        IdWrites idWrites = candidate.measures().idWrites();
+        double transactions = idWrites.inserts() + idWrites.deletes();
+        double writeRequests = (writes - transactions) * ShardLoad.DISTRIBUTED_WRITE_REQUESTS
+                + transactions * FURTHER_PARTICIPANT_REQUESTS;
         return new LookupIndex(
                 key.getFirstKey(),
                 served,
                 served == 0 ? load.shards() : requests / served,
                 writes,
-                served - (requests + writes * ShardLoad.DISTRIBUTED_WRITE_REQUESTS) / load.shards());
+                served - (requests + writeRequests) / load.shards());
     }
 }

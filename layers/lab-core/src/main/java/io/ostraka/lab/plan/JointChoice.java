@@ -223,6 +223,11 @@ final class JointChoice {
         if (sharded.size() < shape.collections().size()) {
             return sharded.isEmpty();
         }
+        for (String name : shape.insertsOrDeletes()) {
+            if (Objects.requireNonNull(placements.get(name)).choice.idWrites().areTypical()) {
+                return false;
+            }
+        }
         Optional<String> group = sharded.getFirst().group;
         return (sharded.size() == 1
                         || (group.isPresent() && sharded.stream().allMatch(each -> each.group.equals(group))))

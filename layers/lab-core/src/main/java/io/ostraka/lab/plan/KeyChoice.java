@@ -3,6 +3,7 @@ package io.ostraka.lab.plan;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.analysis.Broadcast;
 import io.ostraka.lab.analysis.Candidate;
+import io.ostraka.lab.analysis.IdWrites;
 import io.ostraka.lab.analysis.ShardLoad;
 import java.util.List;
 import org.bson.BsonDocument;
@@ -44,6 +45,10 @@ public record KeyChoice(
 
     public ShardKey key() {
         return candidate.key();
+    }
+
+    public IdWrites idWrites() {
+        return candidate.measures().idWrites();
     }
 
     String leadingField() {

@@ -95,10 +95,11 @@ final class Advice {
         sentences.addAll(dominantValues(analysis, best));
         transactions(analysis, best).ifPresent(sentences::add);
         sentences.addAll(uniqueChoices(analysis));
+        costOfUniqueIds(best).ifPresent(sentences::add);
         if (!best.key().isOfId() && !analysis.data().collection().isTimeSeries()) {
             sentences.add(
                     analysis.scenario().target() == Product.OSTRAKA
-                            ? "Inserts and deletes need a second shard to keep _id unique, unless it is an ObjectId or a UUID. Other unique indexes must start with the key or be global."
+                            ? "Unique indexes other than that of _id must start with the key or be global."
                             : "Each shard enforces a unique _id only among its own documents, and other unique indexes must start with the key.");
         }
         new ShellCommands(analysis, best)
@@ -110,6 +111,26 @@ final class Advice {
             }
         }
         return Collections.unmodifiableList(sentences);
+    }
+
+    /** Explains the writes that keep chosen {@code _id}s unique under a key, if it has any. */
+    static Optional<String> costOfUniqueIds(Candidate candidate) {
+        double share = candidate.measures().idWrites().documentShare();
+        if (share == 0) {
+            return Optional.empty();
+        }
+        return Optional.of(
+                percent(share) + " of the sampled _ids are not ObjectIds or UUIDs. To keep them unique under "
+                        + candidate.name()
+                        + ", their inserts and deletes are transactions across shards, and so slower. If the application guarantees unique values, shard with uniqueIds: false to avoid that."
+                        + " See \"Keep _id unique across shards\" in the manual.");
+    }
+
+    /** Describes what a global index adds to the writes under a key. */
+    static String costOfGlobalIndex(Candidate candidate) {
+        return candidate.measures().idWrites().areTypical()
+                ? "Inserts and deletes already are transactions across shards to keep _id unique. A global index adds an entry to each, and a single insert can then no longer commit in one step."
+                : "A global index makes inserts and deletes transactions across shards.";
     }
 
     private static Optional<String> levelKeys(Analysis analysis) {
@@ -227,7 +248,9 @@ final class Advice {
                                 choices.values().stream().limit(MAX_COSTS),
                                 Stream.of(
                                         target == Product.OSTRAKA
-                                                ? "Global indexes keep such fields unique (globalUniqueIndexes: true) and target lookups by them, but make each insert and delete a transaction across shards."
+                                                ? "Global indexes keep such fields unique (globalUniqueIndexes: true) and target lookups by them. "
+                                                        + costOfGlobalIndex(analysis.blocked()
+                                                                .getFirst())
                                                         + (analysis.data()
                                                                         .collection()
                                                                         .hasZones()
@@ -296,8 +319,11 @@ final class Advice {
     private static Optional<String> transactions(Analysis analysis, Candidate best) {
         Map<TransactionShape, Long> shapes = analysis.data().transactions();
         long total = shapes.values().stream().mapToLong(count -> count).sum();
+        String name = analysis.data().collection().namespace().collection();
+        boolean writesIds = best.measures().idWrites().areTypical();
         long unrelated = shapes.entrySet().stream()
                 .filter(entry -> entry.getKey().collections().size() > 1
+                        || (writesIds && entry.getKey().insertsOrDeletes().contains(name))
                         || !entry.getKey().sharesValue(_ -> best.key().fields().getFirst()))
                 .mapToLong(Map.Entry::getValue)
                 .sum();

@@ -133,6 +133,7 @@ public final class PlanReport extends Report {
                         PlanScript.doubt(plan, collection).stream(),
                         noQueries,
                         overload,
+                        Advice.costOfUniqueIds(candidate).stream(),
                         candidate.problems().stream()
                                 .filter(cost -> !cost.name().equals("scatter-gather"))
                                 .map(cost -> cost.explanation() + "."),
@@ -182,9 +183,12 @@ public final class PlanReport extends Report {
     private List<String> globalIndexes(ShardedCollection collection) {
         List<String> sentences = new ArrayList<>();
         if (!collection.choice().globalUnique().isEmpty()) {
-            sentences.add(Advice.indexNames(collection.choice().globalUnique())
-                    + " must be global to stay unique. Inserts and deletes become transactions across shards.");
+            sentences.add(Advice.indexNames(collection.choice().globalUnique()) + " must be global to stay unique. "
+                    + Advice.costOfGlobalIndex(collection.choice().candidate()));
         }
+        String effect = collection.choice().idWrites().areTypical()
+                ? " write an entry of it. Inserts and deletes already are transactions across shards to keep _id unique."
+                : " become transactions across shards.";
         collection
                 .choice()
                 .lookupIndexes()
@@ -192,7 +196,7 @@ public final class PlanReport extends Report {
                         sentences.add("with " + Formats.shell(index.key()) + ", " + percent(index.servedShare())
                                 + " of the operations reach " + Formats.decimal(index.shardsPerLookup())
                                 + " shards instead of " + plan.scenario().shards() + ", and "
-                                + percent(index.writeShare()) + " become transactions across shards."));
+                                + percent(index.writeShare()) + effect));
         return sentences;
     }
 

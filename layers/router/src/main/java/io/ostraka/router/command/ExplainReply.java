@@ -61,7 +61,7 @@ final class ExplainReply {
             }
         }
         BsonDocument winning = new BsonDocument("stage", new BsonString(stage)).append("shards", plans);
-        winning.putAll(TargetingExplanation.of(plan.selection(), true));
+        winning.putAll(TargetingExplanation.of(plan.selection(), true, cache, operation));
         BsonDocument reply = new BsonDocument(
                 "queryPlanner",
                 new BsonDocument("mongosPlannerVersion", new BsonInt32(1)).append("winningPlan", winning));
@@ -144,7 +144,7 @@ final class ExplainReply {
             reply.remove("mergeType");
         }
         reply.putAll(TargetingExplanation.of(
-                plan.selection(), query.pipeline().search().isEmpty()));
+                plan.selection(), query.pipeline().search().isEmpty(), cache, operation));
         if (!reply.containsKey("whyBroadcast")) {
             new JoinBroadcasts(cache, plan.routing().namespace().database(), operation)
                     .firstReason(query.stages(), query.collation())

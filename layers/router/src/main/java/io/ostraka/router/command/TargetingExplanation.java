@@ -2,10 +2,13 @@ package io.ostraka.router.command;
 
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.MessageJson;
+import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.query.plan.GlobalIndexBounds;
 import io.ostraka.router.plan.ShardSelection;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.router.routing.RoutingCache;
+import io.ostraka.router.target.GlobalIndexCost;
 import io.ostraka.router.target.Targeter;
 import java.util.List;
 import org.bson.BsonArray;
@@ -17,18 +20,25 @@ import org.jspecify.annotations.NullMarked;
 /** Describes for {@code explain} how a plan's shards were selected. */
 @NullMarked
 final class TargetingExplanation {
+    /** Accompanies every suggestion of a global index, because a routing table does not show zones. */
+    private static final String ZONE_NOTE = " If the collection has zones, the index needs a zone for its entries.";
+
     private TargetingExplanation() {}
 
     /** Returns the fields about a global index and the reason for a broadcast. */
-    static BsonDocument of(ShardSelection selection, boolean mayUseGlobalIndex) {
+    static BsonDocument of(
+            ShardSelection selection, boolean mayUseGlobalIndex, RoutingCache cache, Operation operation) {
         BsonDocument fields = new BsonDocument();
         selection.lookup().ifPresent(lookup -> fields.append("globalIndexLookup", describe(selection, lookup)));
         selection.target().whyBroadcast().ifPresent(reason -> {
             boolean lacksIndex = mayUseGlobalIndex && selection.globalIndex().isEmpty();
             if (lacksIndex) {
                 Targeter.suggestGlobalIndex(selection.routing(), selection.filter())
-                        .ifPresent(key -> fields.append("suggestedGlobalIndex", key)
-                                .append("globalIndexCost", new BsonString(Targeter.GLOBAL_INDEX_COST)));
+                        .ifPresent(key -> {
+                            String cost = GlobalIndexCost.describe(selection.routing(), cache, operation);
+                            fields.append("suggestedGlobalIndex", key)
+                                    .append("globalIndexCost", new BsonString(cost + ZONE_NOTE));
+                        });
             }
             fields.append("whyBroadcast", new BsonString(lacksIndex ? reason + partialIndexNote(selection) : reason));
         });

@@ -10,7 +10,9 @@ import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.IdHash;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardId;
+import io.ostraka.router.routing.RoutingCache;
 import io.ostraka.router.target.BroadcastShapes;
+import io.ostraka.router.target.GlobalIndexCost;
 import java.util.Collections;
 import java.util.HashMap;
 import java.util.List;
@@ -26,7 +28,7 @@ import org.jspecify.annotations.NullMarked;
 /** Adds the commands that end a broadcast to the shapes of one {@code broadcastQueries} reply. Single use. */
 @NullMarked
 final class BroadcastRemedies {
-    private record Layout(boolean zoned, List<BsonDocument> indexes) {}
+    private record Layout(boolean zoned, List<BsonDocument> indexes, String indexCost) {}
 
     private final ClusterProbe probe;
     private final Map<Namespace, Layout> layouts = new HashMap<>();
@@ -81,7 +83,7 @@ final class BroadcastRemedies {
         }
         BsonValue global = layout.zoned() ? new BsonDocument("zone", new BsonString("ZONE")) : BsonBoolean.TRUE;
         options.append("storageEngine", new BsonDocument("ostraka", new BsonDocument("global", global)));
-        String remedy = "A global index would target it, but makes inserts and deletes transactions across shards."
+        String remedy = "A global index would target it. " + layout.indexCost()
                 + (layout.zoned() ? " Replace ZONE with the zone that may hold all of its entries." : "");
         shape.append("globalIndexRemedy", new BsonString(remedy))
                 .append("globalIndexCommand", new BsonString(ShellText.createIndex(namespace, key, options)));
@@ -93,8 +95,10 @@ final class BroadcastRemedies {
         BsonDocument reply = probe.primary(owner)
                 .flatMap(host -> probe.call(host, namespace.database(), request))
                 .orElseGet(BsonDocument::new);
+        RoutingCache cache = probe.services.cache();
         return new Layout(
                 probe.count("tags", new Document("ns", namespace.toString())) > 0,
-                list(section(reply, "cursor"), "firstBatch"));
+                list(section(reply, "cursor"), "firstBatch"),
+                GlobalIndexCost.describe(cache.get(namespace, probe.operation), cache, probe.operation));
     }
 }

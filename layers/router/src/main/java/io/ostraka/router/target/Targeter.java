@@ -40,10 +40,6 @@ import org.bson.BsonValue;
 
 /** Finds the shards whose chunks can hold documents a filter matches. */
 public final class Targeter {
-    /** Accompanies every suggestion of a global index, because a routing table does not show zones. */
-    public static final String GLOBAL_INDEX_COST =
-            "A global index makes inserts and deletes transactions across shards and, if the collection has zones, needs a zone for its entries";
-
     /** Points of several fields are told apart up to this many ranges. */
     private static final int RANGES_MAX = 4_000;
 

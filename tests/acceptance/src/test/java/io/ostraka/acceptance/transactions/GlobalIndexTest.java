@@ -268,6 +268,26 @@ class GlobalIndexTest {
     }
 
     @Test
+    void theCostOfASuggestedIndexDependsOnTheIds() {
+        users.insertOne(new Document("k", 1));
+        assertThat(suggestedIndexCosts()).allMatch(cost -> cost.contains("makes inserts and deletes transactions"));
+        users.insertOne(new Document("_id", 1).append("k", 1));
+        assertThat(suggestedIndexCosts()).allMatch(cost -> cost.contains("already are") && cost.contains("one step"));
+        run("{shardCollection: '@.users', key: {k: 1}, uniqueIds: false}");
+        assertThat(suggestedIndexCosts()).allMatch(cost -> cost.contains("makes inserts and deletes transactions"));
+    }
+
+    /** Returns the texts of {@code explain} and {@code broadcastQueries}. */
+    private List<String> suggestedIndexCosts() {
+        var _ = users.find(new Document("_id", 1)).first();
+        Document shape = admin.run("{broadcastQueries: 1}").getList("shapes", Document.class).stream()
+                .filter(each -> users.getNamespace().getFullName().equals(each.get("ns")))
+                .findFirst()
+                .orElseThrow();
+        return List.of(plan("{_id: 1}").getString("globalIndexCost"), shape.getString("globalIndexRemedy"));
+    }
+
+    @Test
     void aValueIsUniqueAndItsLookupIsTargeted() {
         fill(30);
         assertThat(plan("{email: 15}")).containsEntry("suggestedGlobalIndex", new Document("email", 1));

@@ -192,7 +192,8 @@ final class InputOptions {
                 found.options(),
                 Optional.ofNullable(currentKey).or(found::currentKey),
                 found.hasZones(),
-                found.colocated());
+                found.colocated(),
+                found.allowsRepeatedIds());
         return data.withCollection(declared);
     }
 

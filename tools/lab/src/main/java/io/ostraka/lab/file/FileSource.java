@@ -119,6 +119,6 @@ public final class FileSource {
                                 file
                                         + " lists no indexes and may be damaged. When you analyze one collection, name any unique indexes with --unique."));
 
-        return new CollectionInfo(namespace, indexes, options, Optional.empty(), false, List.of());
+        return new CollectionInfo(namespace, indexes, options, Optional.empty(), false, List.of(), false);
     }
 }

@@ -10,6 +10,7 @@ import com.mongodb.client.MongoDatabase;
 import com.mongodb.client.model.EstimatedDocumentCountOptions;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.placement.IdHash;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.ShardKey;
 import io.ostraka.lab.input.ColocatedCollections;
@@ -128,13 +129,15 @@ public final class LiveSource implements AutoCloseable {
                 ? List.of()
                 : ColocatedCollections.of(
                         namespace, filter -> catalog.find(filter).into(new ArrayList<>()));
+        Document optedOut = new Document("_id", namespace.toString()).append(IdHash.OPTION, false);
         return new CollectionInfo(
                 namespace,
                 indexes,
                 options,
                 key,
                 hasZones(colocated.isEmpty() ? storedNames(namespace) : colocated),
-                colocated);
+                colocated,
+                key.isPresent() && catalog.find(optedOut).first() != null);
     }
 
     private boolean hasZones(List<String> namespaces) {

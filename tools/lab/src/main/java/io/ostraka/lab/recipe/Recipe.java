@@ -88,7 +88,7 @@ public enum Recipe {
         BsonDocument index =
                 BsonDocument.parse(this == GRIDFS ? "{key: {files_id: 1, n: 1}, unique: true}" : "{key: {_id: 1}}");
         return diagnostics.dataset(
-                new CollectionInfo(name, List.of(index), new BsonDocument(), Optional.empty(), false, List.of()),
+                new CollectionInfo(name, List.of(index), new BsonDocument(), Optional.empty(), false, List.of(), false),
                 documents.finish(namespace, DOCUMENTS, true),
                 queries);
     }

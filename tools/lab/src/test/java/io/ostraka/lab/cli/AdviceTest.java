@@ -320,6 +320,7 @@ class AdviceTest {
                         : i % 20 == 1
                                 ? "{update: 'c', updates: [{q: {_id: " + i + "}, u: {$set: {owner: 1}}}]}"
                                 : find((i % 20 < 12 ? "owner: " : "other: ") + random.nextInt(1_000_000)),
+                "--target=mongodb",
                 "--key={_id: 'hashed'}",
                 "--key={owner: 'hashed'}");
         assertThat(run.bestKey()).isEqualTo("{owner: 'hashed'}");

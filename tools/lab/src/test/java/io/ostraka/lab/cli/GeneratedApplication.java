@@ -282,7 +282,8 @@ final class GeneratedApplication {
                                 && (logsInserts || step.kind != Kind.INSERT))
                         .map(step -> step.command.toJson())
                         .toList());
-        return LabRun.of("--json", "--documents", export, "--queries", log, "--shards", shards)
+        // Neither the replay nor the measurement counts the entries that Ostraka writes for chosen _ids.
+        return LabRun.of("--json", "--target=mongodb", "--documents", export, "--queries", log, "--shards", shards)
                 .json()
                 .getList("candidates", Document.class);
     }

@@ -125,7 +125,7 @@ class MisleadingInputTest {
     @CsvSource(delimiter = '|', textBlock = """
             {customerId: N} | _id        | it stays broadcast, because it does not select by _id.
             {}              | customerId | it stays broadcast, because no key can target an empty filter.
-            {_id: N}        | customerId | it stays broadcast unless the application knows customerId and adds it to the filter.
+            {_id: N}        | customerId | a global index on _id would target it; without one, it stays broadcast unless the application knows customerId and adds it to the filter.
             """)
     void aBroadcastGetsItsCostAndOnlyAdviceThatCanBeFollowed(String filter, String key, String advice)
             throws IOException {
