@@ -25,7 +25,7 @@ public final class GrowthGenerator {
         STRING_LENGTH(20_000),
         LIST_LENGTH(100),
         INDEX_COUNT(5),
-        BATCH_LENGTH(100),
+        BATCH_LENGTH(30),
         DUPLICATE_PERCENT(5),
         SHARDS_TOUCHED(1);
 
@@ -300,13 +300,15 @@ public final class GrowthGenerator {
 
     /** A batch has stored and new documents. With duplicates, that share of the inserts fails. */
     private Request batch() {
-        int length = sizeOf(Dimension.BATCH_LENGTH, 200);
+        int length = sizeOf(Dimension.BATCH_LENGTH, 100);
         int shards = sizeOf(Dimension.SHARDS_TOUCHED, SMALL);
         int stored = sizeOf(Dimension.DUPLICATE_PERCENT, 0);
         boolean ordered = stored == 0 && random.nextBoolean();
         IntFunction<Integer> old = i -> (i / shards * SHARDS + i % shards) % MANY_DOCUMENTS;
         IntFunction<Integer> id = i -> i * 37 % 100 < stored ? old.apply(i) : FIRST_NEW_ID + i * SHARDS + i % shards;
-        String kind = one("insert", "upsert", "upsert by _id", "update", "update by _id", "delete by _id", "bulkWrite");
+        String kind = stored > 0
+                ? one("insert", "upsert")
+                : one("insert", "upsert", "upsert by _id", "update", "update by _id", "delete by _id", "bulkWrite");
         String statements = join(length, i -> switch (kind) {
             case "insert" -> smallDocument(id.apply(i));
             case "upsert" -> "{q: " + key(id.apply(i)) + ", u: {" + values(id.apply(i)) + "}, upsert: true}";

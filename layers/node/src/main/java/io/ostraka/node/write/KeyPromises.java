@@ -20,7 +20,7 @@ public final class KeyPromises {
         OptionalLong fencedAt = OptionalLong.empty();
         OptionalLong promisedAt = OptionalLong.empty();
         boolean changeWanted;
-        boolean changeAdmitted;
+        OptionalLong changedAt = OptionalLong.empty();
     }
 
     private final Map<Integer, State> collections = new HashMap<>();
@@ -59,7 +59,7 @@ public final class KeyPromises {
     /** Extends a promise for a write that is still running. That is pointless once a key has changed. */
     public synchronized void extend(int collection, long nowNanos) {
         State state = of(collection);
-        if (!state.changeAdmitted) {
+        if (state.changedAt.isEmpty()) {
             state.promisedAt = OptionalLong.of(nowNanos);
         }
     }
@@ -77,13 +77,16 @@ public final class KeyPromises {
     /** Returns whether a key may change now. */
     synchronized boolean admitChange(int collection, long nowNanos) {
         boolean admitted = nanosUntilChange(collection, nowNanos) == 0;
-        of(collection).changeAdmitted |= admitted;
+        if (admitted) {
+            of(collection).changedAt = OptionalLong.of(nowNanos);
+        }
         return admitted;
     }
 
-    synchronized boolean hasAdmittedChange(int collection) {
+    /** Returns when this primary last admitted a key change. */
+    public synchronized OptionalLong lastChangeNanos(int collection) {
         State state = collections.get(collection);
-        return state != null && state.changeAdmitted;
+        return state == null ? OptionalLong.empty() : state.changedAt;
     }
 
     synchronized void forget(Set<Integer> dropped) {

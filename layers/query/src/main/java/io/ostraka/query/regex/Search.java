@@ -19,6 +19,7 @@ import org.jspecify.annotations.Nullable;
 final class Search implements AutoCloseable {
     private static final int FAILED = -1;
     private static final int ENTRY = 3;
+    private static final int MAX_PREFIX = 16;
     private static final int MAX_STACK_BYTES = 48 << 20;
     private static final int STEPS_BETWEEN_CHECKS = 20_000;
     /** The limit for one start position, on top of an allowance for the text's length. */
@@ -71,7 +72,7 @@ final class Search implements AutoCloseable {
         for (int start = from; start <= last && !limitExceeded; start = nextStart) {
             start = skipToCandidate(start, last);
             nextStart = text.after(start);
-            if (mayStart(first, start)) {
+            if (mayStart(first, start) && hasPrefix(first, start)) {
                 if (matchAt(start)) {
                     return true;
                 }
@@ -103,6 +104,20 @@ final class Search implements AutoCloseable {
         return step.op() == Op.LITERAL
                 ? text.has(at, step.literal())
                 : step.op() != Op.GREEDY || step.first() == 0 || text.has(at, step.set());
+    }
+
+    /** Tests the first single characters of a pattern without running it. A literal that ignores case consists of those. */
+    private boolean hasPrefix(Instruction first, int start) {
+        Instruction step = first;
+        int at = start;
+        for (int i = 0; i < MAX_PREFIX && step.op() == Op.GREEDY && step.first() == 1 && step.second() == 1; i++) {
+            if (!text.has(at, step.set())) {
+                return false;
+            }
+            at = text.after(at);
+            step = program.code()[step.next()];
+        }
+        return step.op() != Op.LITERAL || text.has(at, step.literal());
     }
 
     /** Skips the ASCII characters that cannot start a match. */

@@ -9,6 +9,7 @@ import java.security.MessageDigest;
 import java.security.NoSuchAlgorithmException;
 import java.util.HexFormat;
 import java.util.List;
+import org.bson.BsonBinary;
 import org.bson.BsonValue;
 
 /** What {@code filemd5} makes of the chunks of a GridFS file. */
@@ -41,8 +42,8 @@ public final class FileMd5 {
                     || number.value().asNumber().intValue() != next) {
                 throw FILE_CHUNK_MISSING.because("should have chunk: %d have: %s", next, number);
             }
-            if (chunk.get("data") != null && chunk.get("data").isBinary()) {
-                md5.update(chunk.get("data").asBinary().getData());
+            if (chunk.get("data") instanceof BsonBinary data) {
+                md5.update(data.getData());
             }
             next++;
         }

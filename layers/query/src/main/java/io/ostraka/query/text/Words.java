@@ -16,6 +16,7 @@ import java.util.HashMap;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Consumer;
 import java.util.regex.Pattern;
 import org.apache.lucene.analysis.CharArraySet;
@@ -47,6 +48,8 @@ final class Words {
 
     private static final int SHORT_WORD = 24;
 
+    private static final Map<Language, ShortStopWords> SHORT_STOP_WORDS = new ConcurrentHashMap<>();
+
     private record Analyzed(String stem, boolean isStopWord) {}
 
     private interface WordVisitor {
@@ -60,6 +63,7 @@ final class Words {
     private final TextRules rules;
     private final CharArraySet stopWords;
     private final Optional<SnowballStemmer> stemmer;
+    private ShortStopWords shortStopWords;
     private long count;
 
     Words(Language language, TextRules rules) {
@@ -117,6 +121,12 @@ final class Words {
     }
 
     private boolean isStopWord(String text, int start, int end) {
+        if (end - start <= ShortStopWords.MAX_LENGTH) {
+            if (shortStopWords == null) {
+                shortStopWords = SHORT_STOP_WORDS.computeIfAbsent(language, _ -> new ShortStopWords(stopWords));
+            }
+            return shortStopWords.contains(text, start, end);
+        }
         for (int i = start; i < end; i++) {
             lowerCaseWord[i - start] = toLowerCase(text.charAt(i));
         }
@@ -129,7 +139,7 @@ final class Words {
     }
 
     private static boolean isPlain(char c) {
-        return (c >= 'a' && c <= 'z') || (c >= 'A' && c <= 'Z') || (c >= '0' && c <= '9');
+        return (char) (toLowerCase(c) - 'a') < 26 || (char) (c - '0') < 10;
     }
 
     private void scan(String text, WordVisitor visitor) {

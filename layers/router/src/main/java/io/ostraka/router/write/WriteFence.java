@@ -275,6 +275,12 @@ final class WriteFence implements AutoCloseable {
      * between them, and if the fence cannot have expired before its own term ended.
      */
     private boolean confirm(Held fence, ShardId shard, RawDocument reply, long sentNanos) {
+        // A shard that has received its first range since the promise can have changed keys long before.
+        if (promise.isPresent()
+                && !routing.shards().contains(shard)
+                && reply.get(Renew.SINCE_CHANGE_NANOS) instanceof BsonInt64 since) {
+            return since.getValue() > services.clock().nanos() - promise.get().askedNanos();
+        }
         Confirmed last = fence.confirmed().getOrDefault(shard, new Confirmed(NO_TERM, 0, false));
         long term = term(reply);
         boolean lasted = last.isLeased()

@@ -41,7 +41,7 @@ public final class GrowthBench implements Callable<Integer> {
     private static final long ROUND_NANOS = 40_000_000;
 
     /** A suspect runs this long before it is flagged, because the JIT compiler may not have reached its code. */
-    private static final long CONFIRMATION_NANOS = 1_000_000_000;
+    private static final long CONFIRMATION_NANOS = 4_000_000_000L;
 
     @Parameters(index = "0", paramLabel = "DIR", description = "MongoDB's programs.")
     private Path other = Path.of("");
@@ -156,7 +156,7 @@ public final class GrowthBench implements Callable<Integer> {
         Cost their = cost(theirs, dimension, scales, ROUND_NANOS);
         if (isSuspect(our, their)) {
             our = cost(ours, dimension, scales, CONFIRMATION_NANOS);
-            their = cost(theirs, dimension, scales, CONFIRMATION_NANOS / 4);
+            their = cost(theirs, dimension, scales, CONFIRMATION_NANOS / 8);
         }
         String line = String.format(
                 Locale.ROOT,

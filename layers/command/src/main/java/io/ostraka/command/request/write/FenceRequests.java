@@ -71,6 +71,9 @@ public final class FenceRequests {
         public static final String NAME = "_shardsvrRenewFence";
         public static final String INTACT = "intact";
 
+        /** The time since the last key change, if the primary has admitted one. */
+        public static final String SINCE_CHANGE_NANOS = "sinceChangeNanos";
+
         public static Renew parse(Fields fields) {
             return new Renew(
                     Namespace.parse(fields.ownString()),

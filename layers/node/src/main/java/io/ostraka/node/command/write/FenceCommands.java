@@ -65,8 +65,10 @@ public final class FenceCommands {
                 CommandSpec.internal(Renew.NAME, CommandRequirements.Kind.CONTROL, Renew::parse)
                         .handleRaw((request, operation) -> {
                             PrimaryState primary = units.primary();
-                            return reply(Renew.INTACT, renew(primary.fences(), request, operation), primary)
-                                    .build();
+                            RawBuilder reply =
+                                    reply(Renew.INTACT, renew(primary.fences(), request, operation), primary);
+                            addLastChange(reply, primary, request.namespace(), operation);
+                            return reply.build();
                         }));
     }
 
@@ -74,6 +76,17 @@ public final class FenceCommands {
         return new RawBuilder()
                 .put(field, value)
                 .put(FenceRequests.TERM, primary.leadership().term());
+    }
+
+    private void addLastChange(RawBuilder reply, PrimaryState primary, Namespace namespace, Operation operation) {
+        Optional<CollectionEntry> collection = snapshots.catalog().find(namespace);
+        long now = operation.deadline().clock().nanos();
+        if (collection.isPresent()) {
+            primary.fences()
+                    .promises()
+                    .lastChangeNanos(collection.get().ident())
+                    .ifPresent(then -> reply.put(Renew.SINCE_CHANGE_NANOS, now - then));
+        }
     }
 
     /** Returns whether the fence comes with a promise. A transaction that an earlier primary has prepared may change a key. */
