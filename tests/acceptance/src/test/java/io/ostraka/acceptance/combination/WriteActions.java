@@ -23,6 +23,7 @@ import org.assertj.core.api.ThrowableAssert.ThrowingCallable;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
+import org.bson.BsonNull;
 import org.bson.BsonString;
 
 /** The actions that write documents. Multi-document updates leave alone the fields that shard keys use. */
@@ -180,7 +181,7 @@ final class WriteActions {
         for (BsonDocument document : documents.values()) {
             BsonDocument filter = json("{_id: %d}", id(document));
             if (!byId) {
-                filter.append("k", document.get("k")).append("g", document.get("g"));
+                filter.append("k", document.get("k", BsonNull.VALUE)).append("g", document.get("g"));
             }
             updates.add(json("{q: %s, u: %s, upsert: true}", filter, document));
         }

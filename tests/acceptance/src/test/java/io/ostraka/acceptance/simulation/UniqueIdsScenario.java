@@ -8,7 +8,9 @@ import io.ostraka.core.error.ErrorCode;
 import java.util.List;
 import java.util.Locale;
 import java.util.Random;
+import java.util.function.IntFunction;
 import java.util.function.Supplier;
+import java.util.stream.IntStream;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -21,6 +23,7 @@ import org.jspecify.annotations.NullMarked;
 final class UniqueIdsScenario {
     private static final int IDS = 16;
     private static final int STEPS = 15;
+    private static final int BATCH = 6;
 
     private final World world;
     private final Random random;
@@ -29,6 +32,8 @@ final class UniqueIdsScenario {
     private boolean built;
 
     private int unused = IDS;
+    private int countsSent;
+    private int countsAcknowledged;
 
     UniqueIdsScenario(World world, long seed, int number) {
         this.world = world;
@@ -43,6 +48,9 @@ final class UniqueIdsScenario {
         for (int id = 0; id < IDS; id += 2) {
             assertThat(insert(client, id)).doesNotContainKey("writeErrors");
         }
+        String counters = batch(i -> "{_id: " + counterId(i) + ", k: " + i + ", n: 0}");
+        assertThat(client.write("d", command("{insert: '#', documents: %s}", counters)))
+                .doesNotContainKey("writeErrors");
         world.failures().begin();
         World.together(List.of(this::write, this::write, () -> world.failures().work(random), () -> {
             var _ = world.client().untilKnown("admin", command(sharding, true));
@@ -57,6 +65,10 @@ final class UniqueIdsScenario {
                 .map(document -> document.getInt32("_id").getValue())
                 .toList();
         assertThat(held).doesNotHaveDuplicates();
+        assertThat(client.all("d", command("{find: '#', filter: {_id: {$lt: 0}}}")))
+                .hasSize(BATCH)
+                .allSatisfy(counter ->
+                        assertThat(counter.getInt32("n").getValue()).isBetween(countsAcknowledged, countsSent));
         assertThat(client.untilKnown("d", command("{validate: '#'}"))).containsEntry("valid", BsonBoolean.TRUE);
         for (int id = 0; id < IDS; id++) {
             assertThat(insert(client, id).containsKey("writeErrors")).isEqualTo(held.contains(id));
@@ -87,7 +99,15 @@ final class UniqueIdsScenario {
         for (int i = 0; i < STEPS; i++) {
             world.pause(random);
             int id = random.nextInt(IDS);
-            attempt(() -> switch (random.nextInt(7)) {
+            attempt(() -> switch (random.nextInt(10)) {
+                case 7 -> upsertBatch(client);
+                case 8 ->
+                    client.write(
+                            "d",
+                            command(
+                                    "{delete: '#', ordered: false, deletes: %s}",
+                                    batch(_ -> "{q: {_id: " + random.nextInt(IDS) + "}, limit: 1}")));
+                case 9 -> countBatch(client);
                 case 0, 1 -> insert(client, nextId());
                 case 2 -> client.once("d", command("{insert: '#', documents: [%s]}", document(nextId())));
                 case 3 ->
@@ -108,6 +128,37 @@ final class UniqueIdsScenario {
                             "d", command("{delete: '#', deletes: [{q: {_id: {$mod: [4, %d]}}, limit: 0}]}", id % 4));
             });
         }
+    }
+
+    private String batch(IntFunction<String> statement) {
+        return IntStream.range(0, BATCH).mapToObj(statement).toList().toString();
+    }
+
+    private BsonDocument upsertBatch(Client client) {
+        boolean byId = random.nextBoolean();
+        String updates = batch(_ -> {
+            int id = nextId();
+            String document = document(id);
+            return "{q: " + (byId ? "{_id: " + id + "}" : document) + ", u: " + document + ", upsert: true}";
+        });
+        return client.write("d", command("{update: '#', ordered: %b, updates: %s}", random.nextBoolean(), updates));
+    }
+
+    /** Increments each counter, which a retry must not do twice. */
+    private BsonDocument countBatch(Client client) {
+        String updates = batch(i -> "{q: {_id: " + counterId(i) + "}, u: {$inc: {n: 1}}}");
+        countsSent++;
+        BsonDocument reply = client.write("d", command("{update: '#', updates: %s}", updates));
+        if (!reply.containsKey("writeErrors")) {
+            assertThat(reply.getNumber("nModified").intValue()).isEqualTo(BATCH);
+            countsAcknowledged++;
+        }
+        return reply;
+    }
+
+    /** No other statement matches these values. */
+    private static int counterId(int number) {
+        return -1 - 4 * number;
     }
 
     private int nextId() {
