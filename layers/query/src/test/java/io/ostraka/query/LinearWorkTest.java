@@ -67,6 +67,12 @@ class LinearWorkTest {
                         array(
                                 length,
                                 i -> new BsonDocument("k", new BsonString("k" + i)).append("v", new BsonInt32(i))))
+                .append(
+                        "report",
+                        new BsonDocument("b", numbers)
+                                .append(
+                                        "lines",
+                                        array(length, i -> BsonDocument.parse(i % 2 == 0 ? "{a: []}" : "{a: [1]}"))))
                 .append("object", object)
                 .append("last", new BsonInt32(length - 1)));
     }
@@ -145,6 +151,8 @@ class LinearWorkTest {
                 "{$unwind: '$a'}, {$set: {'both.c': '$a'}}, {$unset: 'both.a'}, {$group: {_id: '$both.c'}}",
                 "{$unwind: '$pairs'}, {$replaceWith: {$mergeObjects: ['$$ROOT', '$pairs']}}, {$group: {_id: '$v'}}",
                 "{$unwind: '$a'}, {$group: {_id: null, b: {$last: '$b'}, all: {$last: '$$ROOT'}}}",
+                "{$unwind: {path: '$both.a', includeArrayIndex: 'both.i'}}, {$group: {_id: '$both.i'}}",
+                "{$unwind: '$report.lines'}, {$unwind: {path: '$report.lines.a', preserveNullAndEmptyArrays: true}}, {$group: {_id: '$report.lines.a'}}",
                 "{$redact: '$$DESCEND'}"
             })
     void stagesAreLinear(String stages) {

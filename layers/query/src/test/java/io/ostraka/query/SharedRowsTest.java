@@ -4,12 +4,16 @@ import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.testing.Seeds;
+import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Random;
+import org.bson.BsonDocument;
+import org.bson.BsonValue;
 import org.junit.jupiter.api.Test;
 
 /** Rows that share large values after {@code $unwind} have the bytes that they would have if each stage encoded them. */
@@ -41,6 +45,41 @@ class SharedRowsTest {
         return Pipeline.parse(TestRun.docs(stages.toString()))
                 .open(DocumentStream.of(input), TestRun.CONTEXT)
                 .toList();
+    }
+
+    @Test
+    void aLargeValueCountsOnceHoweverDeepTheChangedFieldIs() {
+        String path = "o.".repeat(30) + "n";
+        List<RawDocument> input = TestRun.docs("[{a: [1], o: " + "{o: ".repeat(29) + "{n: 1, text: '"
+                + "x".repeat(4 << 20) + "'}" + "}".repeat(30) + "]");
+        for (String stage : List.of("{$unset: '" + path + "'}", "{$set: {'" + path + "': 2}}")) {
+            List<RawDocument> expected = run(List.of(stage), run(List.of("{$unwind: '$a'}"), input));
+            assertThat(run(List.of("{$unwind: '$a'}", stage), input).equals(expected))
+                    .as(stage)
+                    .isTrue();
+        }
+    }
+
+    @Test
+    void nestedPathsAreSetAndRemovedBesideALargeValue() {
+        List<String> stages = List.of(
+                "{$unwind: '$o.a'}",
+                "{$unwind: {path: '$o.a.b', preserveNullAndEmptyArrays: true, includeArrayIndex: 'o.n.i'}}");
+        assertThat(run(stages, TestRun.docs("[{o: {a: [{b: [7], c: 1}, {b: [], c: 2}], n: 1, text: " + TEXT + "}}]")))
+                .isEqualTo(TestRun.docs("[{o: {a: {b: 7, c: 1}, n: {i: NumberLong(0)}, text: " + TEXT
+                        + "}}, {o: {a: {c: 2}, n: {i: null}, text: " + TEXT + "}}]"));
+    }
+
+    @Test
+    void aViewDoesNotKeepItsDetachedCopyAlive() {
+        BsonDocument view = Views.of(TestRun.doc("{o: {text: " + TEXT + "}, a: [" + TEXT + "]}"))
+                .asDocument();
+        for (BsonValue part : List.of(view.get("o"), view.get("a"))) {
+            WeakReference<BsonValue> copy = new WeakReference<>(Views.detach(part));
+            System.gc();
+            assertThat(copy.refersTo(null)).isTrue();
+            assertThat(Views.detach(part)).isSameAs(Views.detach(part));
+        }
     }
 
     @Test

@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import java.lang.ref.WeakReference;
 import java.util.AbstractList;
 import java.util.Collection;
 import java.util.Iterator;
@@ -22,7 +23,7 @@ public final class EncodedArray extends BsonArray implements EncodedValue {
     private long partsHeapBytes;
 
     private Views.@Nullable Extent extent;
-    private @Nullable EncodedArray detached;
+    private @Nullable WeakReference<EncodedArray> detached;
 
     EncodedArray(RawDocument raw) {
         this.raw = raw;
@@ -41,12 +42,14 @@ public final class EncodedArray extends BsonArray implements EncodedValue {
         return extent;
     }
 
-    /** Copies the bytes once, because every row of an unwound document can detach the same view. */
+    /** Every row of an unwound document can detach the same view. The copy is held weakly, because only its users count its memory. */
     EncodedArray detached() {
-        if (detached == null) {
-            detached = new EncodedArray(raw.compact());
+        EncodedArray copy = detached == null ? null : detached.get();
+        if (copy == null) {
+            copy = new EncodedArray(raw.compact());
+            detached = raw.size() < Views.LARGE_BYTES ? null : new WeakReference<>(copy);
         }
-        return detached;
+        return copy;
     }
 
     @Override

@@ -1,5 +1,6 @@
 package io.ostraka.core.bson;
 
+import java.lang.ref.WeakReference;
 import java.util.AbstractSet;
 import java.util.Collection;
 import java.util.Collections;
@@ -25,7 +26,7 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
     private transient int reads;
 
     private transient Views.@Nullable Extent extent;
-    private transient @Nullable EncodedDocument detached;
+    private transient @Nullable WeakReference<EncodedDocument> detached;
 
     EncodedDocument(RawDocument raw) {
         this.raw = raw;
@@ -44,12 +45,14 @@ public final class EncodedDocument extends BsonDocument implements EncodedValue 
         return extent;
     }
 
-    /** Copies the bytes once, because every row of an unwound document can detach the same view. */
+    /** Every row of an unwound document can detach the same view. The copy is held weakly, because only its users count its memory. */
     EncodedDocument detached() {
-        if (detached == null) {
-            detached = new EncodedDocument(raw.compact());
+        EncodedDocument copy = detached == null ? null : detached.get();
+        if (copy == null) {
+            copy = new EncodedDocument(raw.compact());
+            detached = raw.size() < Views.LARGE_BYTES ? null : new WeakReference<>(copy);
         }
-        return detached;
+        return copy;
     }
 
     @Override

@@ -5,7 +5,6 @@ import static java.util.Objects.requireNonNull;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
-import io.ostraka.core.bson.Views;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
@@ -14,10 +13,8 @@ import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.FieldSetter;
 import io.ostraka.query.stage.Stage;
 import java.util.function.BooleanSupplier;
-import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonNull;
-import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -33,6 +30,7 @@ final class UnwindStream extends RowStream {
     private final RunContext context;
     private final OperatorMemory memory;
     private final int slot;
+    private final FieldSetter array;
     private final @Nullable FieldSetter index;
     private @Nullable PipelineRow parent;
     private @Nullable RawCursor elements;
@@ -48,6 +46,7 @@ final class UnwindStream extends RowStream {
         this.unwind = unwind;
         this.input = input;
         slot = input.slots().of(unwind.path().first());
+        array = new FieldSetter(unwind.path(), input.slots());
         index = unwind.indexField()
                 .map(path -> new FieldSetter(path, input.slots()))
                 .orElse(null);
@@ -94,12 +93,7 @@ final class UnwindStream extends RowStream {
     /** Replaces the array by one element, or removes it. */
     private PipelineRow replaced(PipelineRow row, @Nullable RawCursor element) {
         if (unwind.path().length() > 1) {
-            long siblingBytes = row.sizeOf(slot) - arrayBytes;
-            BsonDocument shared = siblingBytes >= Views.LARGE_BYTES && element != null && Views.keepsBytes(element)
-                    ? withElement(row.get(slot).asDocument(), 1, Views.of(element))
-                    : null;
-            if (shared != null && element != null) {
-                row.set(slot, shared, siblingBytes + element.valueSize());
+            if (array.setSharing(row, element, arrayBytes)) {
                 return row;
             }
             RawCursor outer = requireNonNull(row.find(slot));
@@ -114,18 +108,6 @@ final class UnwindStream extends RowStream {
             row.remove(slot);
         }
         return row;
-    }
-
-    /** Returns a document that shares the array's siblings with the other rows, or null if it must be encoded. */
-    private @Nullable BsonDocument withElement(BsonDocument level, int part, BsonValue element) {
-        BsonDocument copy = Views.shallowCopy(level);
-        if (copy == null) {
-            return null;
-        }
-        String name = unwind.path().part(part);
-        BsonValue value =
-                part == unwind.path().length() - 1 ? element : withElement(copy.getDocument(name), part + 1, element);
-        return value == null ? null : copy.append(name, value);
     }
 
     private void writeReplaced(RawBuilder out, RawDocument level, int part, @Nullable RawCursor element) {

@@ -244,9 +244,7 @@ public final class Projector {
                     && row.get(slot) instanceof BsonDocument large) {
                 BsonDocument fields = Views.shallowCopy(large);
                 if (fields != null) {
-                    PipelineRow inner = PipelineRow.sharing(below.slots, fields, RawDocument.EMPTY);
-                    change(inner, below);
-                    return inner.whole();
+                    return changed(PipelineRow.sharing(below.slots, fields, RawDocument.EMPTY), below);
                 }
             }
             RawCursor field = row.find(slot);
@@ -257,8 +255,7 @@ public final class Projector {
                 // A computed value can be a large one of the row.
                 PipelineRow inner = row.below(
                         below.slots, field != null && field.isDocument() ? field.document() : RawDocument.EMPTY);
-                change(inner, below);
-                return inner.whole();
+                return changed(inner, below);
             }
             if (!reaches(field, below)) {
                 return keepsOthers ? null : Values.MISSING;
@@ -266,6 +263,14 @@ public final class Projector {
             RawBuilder out = new RawBuilder(field == null ? 64 : Math.min(field.valueSize() + 32, 1024));
             write(out, "", field, below, name);
             return out.buildValue();
+        }
+
+        /** Returns a projected subdocument. The caller counts its size, which includes that of its computed values. */
+        private BsonValue changed(PipelineRow inner, Level below) {
+            long before = computedBytes;
+            change(inner, below);
+            computedBytes = before;
+            return inner.whole();
         }
 
         private static boolean reaches(@Nullable RawCursor value, Level below) {

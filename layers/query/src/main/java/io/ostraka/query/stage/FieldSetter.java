@@ -3,6 +3,7 @@ package io.ostraka.query.stage;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawCursor;
 import io.ostraka.core.bson.RawDocument;
+import io.ostraka.core.bson.Views;
 import io.ostraka.core.path.FieldPath;
 import io.ostraka.query.expression.Variables;
 import io.ostraka.query.filter.Filter;
@@ -15,6 +16,7 @@ import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Sets one path of a row or a document. Values on the path that are not documents are replaced. */
 @NullMarked
@@ -32,10 +34,56 @@ public final class FieldSetter {
             row.set(slot, value);
             return;
         }
+        if (setSharing(row, value, 0)) {
+            return;
+        }
         RawCursor field = row.find(slot);
         RawDocument old = field != null && field.isDocument() ? field.document() : RawDocument.EMPTY;
         RawDocument below = replace(old, path, 1, value.valueSize(), builder -> builder.value(path.last(), value));
         row.set(slot, new RawBuilder(below.size() + 8).put("", below).buildValue());
+    }
+
+    /**
+     * Sets a dotted path, or removes it if the value is null, without copying the large values that the row shares with others.
+     *
+     * @param replacedBytes the size of the old value, or 0 if it is unknown
+     * @return false if the row is unchanged, because the top-level field must be encoded
+     */
+    public boolean setSharing(PipelineRow row, @Nullable RawCursor value, long replacedBytes) {
+        if (!row.sharesValues()) {
+            return false;
+        }
+        long siblingBytes = row.sizeOf(slot) - replacedBytes;
+        if (siblingBytes < Views.LARGE_BYTES
+                || (value != null && !Views.keepsBytes(value))
+                || !(row.get(slot) instanceof BsonDocument old)) {
+            return false;
+        }
+        BsonDocument changed = copyWith(old, 1, value == null ? null : Views.of(value), siblingBytes);
+        if (changed != null) {
+            row.set(slot, changed, siblingBytes + (value == null ? 0 : value.valueSize()));
+        }
+        return changed != null;
+    }
+
+    /** Copies the documents on the path. Even a small one is worth decoding, because encoding it would encode the outer ones. */
+    private @Nullable BsonDocument copyWith(
+            BsonDocument level, int part, @Nullable BsonValue value, long siblingBytes) {
+        BsonDocument copy = Views.shallowCopy(level, part == 1 ? 0 : siblingBytes);
+        if (copy == null) {
+            return null;
+        }
+        String name = path.part(part);
+        if (part < path.length() - 1) {
+            BsonDocument old = copy.get(name) instanceof BsonDocument inner ? inner : new BsonDocument();
+            BsonDocument below = copyWith(old, part + 1, value, siblingBytes);
+            return below == null ? null : copy.append(name, below);
+        }
+        if (value == null) {
+            copy.remove(name);
+            return copy;
+        }
+        return copy.append(name, value);
     }
 
     /** Sets a path to an array. */
