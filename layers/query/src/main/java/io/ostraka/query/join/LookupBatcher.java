@@ -59,6 +59,7 @@ final class LookupBatcher extends RowStream {
     private final OperatorMemory memory;
     private @Nullable List<RawDocument> currentMatches;
     private int documents = FEW_DOCUMENTS;
+    private @Nullable PipelineRow previous;
     private long waitingBytes;
     private boolean stopped;
 
@@ -146,7 +147,9 @@ final class LookupBatcher extends RowStream {
                 return;
             }
             ahead.add(new Waiting(row));
-            waitingBytes += row.heapBytes();
+            // $unwind charges the document that its rows share.
+            waitingBytes += row.heapBytesBeside(previous);
+            previous = row.sharesValues() ? new PipelineRow(row) : null;
         }
     }
 

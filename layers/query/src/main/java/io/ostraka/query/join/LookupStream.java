@@ -37,6 +37,9 @@ public final class LookupStream extends RowStream {
     /** A larger row is encoded first. It may keep a whole unwound array alive, which would leave no room for a batch. */
     private static final int MAX_CHANGED_ROW_BYTES = 4 << 10;
 
+    /** Rows of an {@code $unwind} keep sharing their values if a copy would be larger than this. */
+    private static final int MAX_COPIED_BYTES = 16 << 10;
+
     private final OperatorMemory memory;
 
     private final Stage.Lookup stage;
@@ -88,7 +91,10 @@ public final class LookupStream extends RowStream {
             @Override
             public @Nullable PipelineRow nextRow() {
                 PipelineRow row = rows.nextRow();
-                return row == null || row.size() <= MAX_CHANGED_ROW_BYTES ? row : row.encoded();
+                if (row == null || row.size() <= MAX_CHANGED_ROW_BYTES) {
+                    return row;
+                }
+                return row.sharesValues() && row.encodedSize() > MAX_COPIED_BYTES ? row : row.encoded();
             }
         };
     }

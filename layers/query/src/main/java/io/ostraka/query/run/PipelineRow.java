@@ -171,8 +171,46 @@ public final class PipelineRow {
         for (int slot = 0; slot < found.length; slot++) {
             Change change = changeOf(slot);
             if (change != null && change.decoded != null && !(change.decoded instanceof EncodedValue)) {
-                bytes += DECODED_GROWTH * change.bytes;
+                bytes += sharesValues ? heapBytesBeside(change.decoded, null) : DECODED_GROWTH * change.bytes;
             }
+        }
+        return bytes;
+    }
+
+    /** Like {@link #heapBytes}, but without what an earlier row of the same unwound document keeps alive too. */
+    @SuppressWarnings("ReferenceEquality")
+    public long heapBytesBeside(@Nullable PipelineRow earlier) {
+        if (earlier == null || earlier.stored != stored) {
+            return heapBytes();
+        }
+        long bytes = (long) SLOT_HEAP_BYTES * found.length;
+        for (int slot = 0; slot < found.length; slot++) {
+            Change change = changeOf(slot);
+            if (change == null || change == earlier.changeOf(slot)) {
+                continue;
+            }
+            if (change.encoded != null) {
+                bytes += change.bytes;
+            } else if (change.decoded != null) {
+                bytes += heapBytesBeside(change.decoded, earlier.get(slot));
+            }
+        }
+        return bytes;
+    }
+
+    @SuppressWarnings("ReferenceEquality")
+    private static long heapBytesBeside(BsonValue value, @Nullable BsonValue earlier) {
+        if (value == earlier) {
+            return 0;
+        }
+        if (value instanceof EncodedValue
+                || !(value instanceof BsonDocument fields)
+                || !(earlier instanceof BsonDocument other)) {
+            return new ValueSize("A computed document").add(value).heapBytes();
+        }
+        long bytes = 0;
+        for (Map.Entry<String, BsonValue> field : fields.entrySet()) {
+            bytes += SLOT_HEAP_BYTES + heapBytesBeside(field.getValue(), other.get(field.getKey()));
         }
         return bytes;
     }
@@ -365,17 +403,29 @@ public final class PipelineRow {
         if (changes == null) {
             return stored;
         }
+        RawBuilder out = new RawBuilder((int) Math.min(encodedSize(), OperatorMemory.STEP_BYTES));
+        writeTo(out);
+        return out.build().withMetadata(stored.metadata());
+    }
+
+    /** Estimates the size of the result of {@link #encode}. */
+    public long encodedSize() {
         long expected = dropsOthers ? Math.min(stored.size(), 128) : stored.size();
-        for (int slot = 0; slot < changes.length; slot++) {
-            Change change = changes[slot];
+        for (int slot = 0; slot < found.length; slot++) {
+            Change change = changeOf(slot);
             RawCursor replaced = dropsOthers ? null : found[slot];
             if (change != null) {
                 expected += change.bytes - (replaced == null ? 0 : replaced.elementSize());
+            } else if (dropsOthers && sharesValues) {
+                expected += sizeOf(slot);
             }
         }
-        RawBuilder out = new RawBuilder((int) Math.min(expected, OperatorMemory.STEP_BYTES));
-        writeTo(out);
-        return out.build().withMetadata(stored.metadata());
+        if (!dropsOthers) {
+            for (Change large : carried.values()) {
+                expected += large.bytes;
+            }
+        }
+        return expected;
     }
 
     /** Returns an equal row without changes, which no longer keeps replaced and removed fields alive. */

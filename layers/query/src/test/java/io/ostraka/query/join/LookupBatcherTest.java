@@ -4,6 +4,7 @@ import static io.ostraka.query.TestRun.CONTEXT;
 import static io.ostraka.query.TestRun.docs;
 import static org.assertj.core.api.Assertions.assertThat;
 
+import com.sun.management.ThreadMXBean;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.query.AnyQuery;
 import io.ostraka.query.collation.Collation;
@@ -12,10 +13,12 @@ import io.ostraka.query.pipeline.Pipeline;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.RunContext;
+import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import net.jqwik.api.ForAll;
 import net.jqwik.api.Property;
 import org.bson.BsonDocument;
@@ -119,5 +122,30 @@ class LookupBatcherTest {
                                 + " {$project: {n: {$size: '$all'}}}, {$match: {n: 1}}]",
                         CONTEXT))
                 .hasSameSizeAs(documents);
+    }
+
+    @Test
+    void rowsThatShareALargeSiblingAreBatchedWithoutCopyingIt() {
+        String lines = IntStream.range(0, 2_000)
+                .mapToObj(i -> "{k: " + i % 2 + "}")
+                .toList()
+                .toString();
+        List<RawDocument> report = docs("[{r: {lines: " + lines + ", text: '" + "x".repeat(5 << 20) + "'}}]");
+        AtomicInteger queries = new AtomicInteger();
+        ForeignCollections foreign = (_, stages, _) -> {
+            queries.incrementAndGet();
+            return Pipeline.parse(stages).open(DocumentStream.of(docs("[{_id: 1}]")), CONTEXT);
+        };
+        Pipeline pipeline = Pipeline.parse(docs(
+                "[{$unwind: '$r.lines'}, {$lookup: {from: 'others', localField: 'r.lines.k', foreignField: '_id', as: 'all'}},"
+                        + " {$group: {_id: '$r.lines.k', n: {$sum: {$size: '$all'}}}}]"));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        long before = threads.getCurrentThreadAllocatedBytes();
+
+        assertThat(pipeline.open(DocumentStream.of(report), CONTEXT.with(foreign))
+                        .toList())
+                .isEqualTo(docs("[{_id: 0, n: 0}, {_id: 1, n: 1000}]"));
+        assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200L << 20);
+        assertThat(queries.get()).isLessThan(15);
     }
 }
