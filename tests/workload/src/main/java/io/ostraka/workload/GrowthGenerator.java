@@ -141,7 +141,7 @@ public final class GrowthGenerator {
     private final int size;
 
     public GrowthGenerator(long seed, Dimension dimension, int scale) {
-        random = new Random(new SplittableRandom(seed + dimension.ordinal()).nextLong());
+        random = new Random(new SplittableRandom(seed + dimension.name().hashCode()).nextLong());
         this.dimension = dimension;
         size = scale * dimension.size;
     }

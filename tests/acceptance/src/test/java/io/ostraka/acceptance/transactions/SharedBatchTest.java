@@ -1,5 +1,7 @@
 package io.ostraka.acceptance.transactions;
 
+import java.util.Locale;
+
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.bson.Document.parse;
 
@@ -79,8 +81,10 @@ class SharedBatchTest {
     @ParameterizedTest
     @ValueSource(strings = {"{_id: 's%d', k: %d}", "{_id: 's%d'}"})
     void orderedUpsertsShareCommitsAndKeepTheirOrder(String filter) {
-        String updates =
-                list(90, i -> "{q: " + filter.formatted(i, i % 3 * 10) + ", u: {k: " + i % 3 * 10 + "}, upsert: true}");
+        String updates = list(
+                90,
+                i -> "{q: " + String.format(Locale.ROOT, filter, i, i % 3 * 10) + ", u: {k: " + i % 3 * 10
+                        + "}, upsert: true}");
         var events = events(90, () -> run(retryable("{update: 'things', updates: " + updates + "}")));
 
         assertThat(commits(events)).isLessThan(10);
@@ -123,8 +127,12 @@ class SharedBatchTest {
         String ops = list(
                 40,
                 i -> i % 2 == 0
-                        ? "{insert: 0, document: {_id: {$oid: '%024d'}, k: 1, n: %d}}".formatted(i, 100 + i)
-                        : "{update: 0, filter: {k: 1, n: %d}, updateMods: {$inc: {n: 1000}}}".formatted(99 + i));
+                        ? String.format(
+                                Locale.ROOT, "{insert: 0, document: {_id: {$oid: '%024d'}, k: 1, n: %d}}", i, 100 + i)
+                        : String.format(
+                                Locale.ROOT,
+                                "{update: 0, filter: {k: 1, n: %d}, updateMods: {$inc: {n: 1000}}}",
+                                99 + i));
         Document command =
                 retryable("{bulkWrite: 1, nsInfo: [{ns: '" + things.getNamespace() + "'}], ops: " + ops + "}");
         List<Document> replies = new ArrayList<>();
@@ -145,8 +153,8 @@ class SharedBatchTest {
     void aRetryAfterAMigrationRepeatsNoStatement(String filter) {
         String updates = list(
                 60,
-                i -> "{q: " + filter.formatted(i * 7 % 60, i * 7 % 30) + ", u: {$inc: {n: 1}, $setOnInsert: {k: "
-                        + i * 7 % 30 + "}}, upsert: true}");
+                i -> "{q: " + String.format(Locale.ROOT, filter, i * 7 % 60, i * 7 % 30)
+                        + ", u: {$inc: {n: 1}, $setOnInsert: {k: " + i * 7 % 30 + "}}, upsert: true}");
         Document command = retryable("{update: 'things', updates: " + updates + "}");
         Document first = run(command);
         data.admin("{moveChunk: '@db.things', find: {k: 15}, to: 'shard2'}");

@@ -80,7 +80,7 @@ public final class GrowthBench implements Callable<Integer> {
 
     @Override
     public Integer call() throws IOException {
-        System.out.printf("%-24s %-24s%n", "Ostraka: ms, ms, growth", "MongoDB");
+        System.out.printf(Locale.ROOT, "%-24s %-24s%n", "Ostraka: ms, ms, growth", "MongoDB");
         for (boolean sharded : List.of(false, true)) {
             List<Dimension> chosen = dimensions.stream()
                     .filter(each -> each.isSharded() == sharded)
@@ -97,7 +97,7 @@ public final class GrowthBench implements Callable<Integer> {
                 }
             }
         }
-        System.out.printf("%nSeeds %s: %d flagged%n", seeds, findings.size());
+        System.out.printf(Locale.ROOT, "%nSeeds %s: %d flagged%n", seeds, findings.size());
         findings.forEach(System.out::println);
         return findings.isEmpty() ? 0 : 1;
     }
@@ -136,8 +136,13 @@ public final class GrowthBench implements Callable<Integer> {
     private static void load(Deployment on, Dimension dimension, int scale) {
         String name = collection(dimension, scale);
         for (int i = 0; on.sharded() && i < GrowthGenerator.SHARDS; i++) {
-            on.admin("{updateZoneKeyRange: 'bench.%s', min: {t: %s}, max: {t: %s}, zone: 'z%d'}"
-                    .formatted(name, i == 0 ? "MinKey" : i, i == GrowthGenerator.SHARDS - 1 ? "MaxKey" : i + 1, i));
+            on.admin(String.format(
+                    Locale.ROOT,
+                    "{updateZoneKeyRange: 'bench.%s', min: {t: %s}, max: {t: %s}, zone: 'z%d'}",
+                    name,
+                    i == 0 ? "MinKey" : i,
+                    i == GrowthGenerator.SHARDS - 1 ? "MaxKey" : i + 1,
+                    i));
         }
         if (on.sharded()) {
             on.admin("{shardCollection: 'bench." + name + "', key: {t: 1}}");
