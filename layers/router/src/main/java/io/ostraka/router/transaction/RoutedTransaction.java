@@ -74,7 +74,7 @@ public final class RoutedTransaction {
         return id;
     }
 
-    boolean isInternal() {
+    public boolean isInternal() {
         return initial.isInternal();
     }
 

@@ -63,6 +63,7 @@ final class EntryWriter {
     private final Map<GlobalIndex, List<Pending>> pending = new LinkedHashMap<>();
     private final NavigableMap<Integer, Rejected> rejections = new TreeMap<>();
     private int groups;
+    private boolean idRejected;
 
     EntryWriter(ClusterServices services, Namespace namespace, Operation operation) {
         this.services = services;
@@ -92,7 +93,7 @@ final class EntryWriter {
         });
     }
 
-    /** Returns the earliest duplicate, after which the transaction cannot commit. */
+    /** Returns the earliest duplicate that it has found, after which the transaction cannot commit. */
     Optional<Duplicate> apply() {
         if (groups == 0) {
             return Optional.empty();
@@ -100,7 +101,7 @@ final class EntryWriter {
         RoutedTransaction transaction = services.gather().transactions().get(operation);
         if (!transaction.hasFailed()) {
             holdMemory();
-            pending.forEach(this::write);
+            pending.forEach((index, changes) -> write(index, changes, transaction));
             transaction.entriesApplied(rejections.isEmpty() ? groups : 0);
         }
         return rejections.isEmpty() ? Optional.empty() : Optional.of(duplicate(rejections.firstEntry()));
@@ -139,14 +140,19 @@ final class EntryWriter {
         memory.hold(MemoryUse.INDEX_ENTRIES, Math.min(bytes, memory.pool().capacity()));
     }
 
-    private void write(GlobalIndex index, List<Pending> changes) {
+    /** A shard can abort an internal transaction when it rejects an {@code _id}. A further request would look like a conflict. */
+    private boolean mayHaveAborted(RoutedTransaction transaction) {
+        return idRejected && transaction.isInternal();
+    }
+
+    private void write(GlobalIndex index, List<Pending> changes, RoutedTransaction transaction) {
         changes.sort(Comparator.comparingInt(Pending::statement).thenComparing(each -> each.change.kind()));
-        if (index.isIdIndex() && isMove(changes)) {
+        if (mayHaveAborted(transaction) || (index.isIdIndex() && isMove(changes))) {
             return;
         }
         Routing routing = routing(index);
         RoutingTable table = routing.table().orElseThrow(() -> conflict(index));
-        for (Iterator<Pending> remaining = changes.iterator(); remaining.hasNext(); ) {
+        for (Iterator<Pending> remaining = changes.iterator(); remaining.hasNext() && !mayHaveAborted(transaction); ) {
             Map<ShardId, List<Pending>> byShard = new TreeMap<>();
             for (int bytes = 0; bytes < REQUEST_BYTES && remaining.hasNext(); ) {
                 Pending next = remaining.next();
@@ -244,6 +250,7 @@ final class EntryWriter {
                 if (rejected.change.kind() == EntryChanges.Kind.ENSURE && keepsDuplicates(index)) {
                     continue;
                 }
+                idRejected |= index.isIdIndex();
                 rejections.putIfAbsent(rejected.statement, new Rejected(index, rejected.change));
             }
         }
