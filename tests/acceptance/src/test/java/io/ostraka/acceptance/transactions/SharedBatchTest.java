@@ -117,6 +117,22 @@ class SharedBatchTest {
                         IntStream.range(0, 30).mapToObj(i -> 2 * i + ":11000").toList());
     }
 
+    /** Each document has enough values to need the shard that has rejected its {@code _id} again. */
+    @ParameterizedTest
+    @ValueSource(booleans = {true, false})
+    void aRepeatedIdIsReportedBesideAGlobalIndex(boolean ordered) {
+        run(parse("{createIndexes: 'things', indexes: [{key: {tags: 1}, name: 'tags', global: true}]}"));
+        String documents =
+                list(3, i -> "{_id: " + (i == 1 ? 5 : 100 + i) + ", k: 15, tags: " + list(30, String::valueOf) + "}");
+        Document reply = run(
+                parse("{insert: 'things', maxTimeMS: 20000, ordered: " + ordered + ", documents: " + documents + "}"));
+
+        assertThat(reply).containsEntry("n", ordered ? 1 : 2);
+        assertThat(reply.getList("writeErrors", Document.class))
+                .extracting(error -> error.getInteger("index") + ":" + error.getInteger("code"))
+                .containsExactly("1:11000");
+    }
+
     @Test
     void alternatingOperationsOnOneShardShareASync() {
         things.insertOne(parse("{_id: 'first', k: 1}"));
@@ -138,6 +154,18 @@ class SharedBatchTest {
                         .containsEntry("nModified", 20)
                         .containsEntry("nErrors", 0));
         assertThat(things.countDocuments(parse("{n: {$gte: 1100, $lt: 2000}}"))).isEqualTo(20);
+    }
+
+    @Test
+    void combinedOperationsRunOnceIfTheirResultsExceedABatch() {
+        MongoCollection<Document> plain = data.database().getCollection("plain");
+        plain.insertOne(parse("{_id: 0, n: 0}"));
+        String ops = "[{update: 0, filter: {_id: 0}, updateMods: {$inc: {n: 1}}},"
+                + " {update: 0, filter: {n: -1}, updateMods: [{$set: {_id: '$$id'}}], upsert: true}]";
+        Document reply = run(parse("{bulkWrite: 1, nsInfo: [{ns: '" + plain.getNamespace() + "'}], ops: " + ops + "}")
+                .append("let", new Document("id", "x".repeat(15 << 20))));
+
+        assertThat(List.of(reply.get("nMatched"), reply.get("nUpserted"))).containsExactly(1, 1);
     }
 
     @ParameterizedTest

@@ -257,7 +257,8 @@ public final class BulkWriteResults {
     public RawDocument reply(Function<List<RawDocument>, RawDocument> openCursor) {
         long bytes = rows.stream().mapToLong(row -> row.size() + ELEMENT_BYTES).sum();
         RawBuilder reply = new RawBuilder();
-        if (request.batchSize().isPresent() || bytes > SINGLE_BATCH_BYTES) {
+        // A router reads only the first batch, and runs the operations again whose results it lacks.
+        if (!request.leadingOnly() && (request.batchSize().isPresent() || bytes > SINGLE_BATCH_BYTES)) {
             reply.elements(openCursor.apply(rows));
         } else {
             operation.memory().holdReply((int) bytes);
