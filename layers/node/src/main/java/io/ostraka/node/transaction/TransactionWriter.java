@@ -1,5 +1,7 @@
 package io.ostraka.node.transaction;
 
+import io.ostraka.command.request.write.FenceRequests;
+
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
@@ -15,7 +17,6 @@ import io.ostraka.core.key.RecordId;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.WriteScope;
-import io.ostraka.core.time.Clock;
 import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.catalog.IndexEntry;
 import io.ostraka.node.collection.CollectionWriter;
@@ -41,7 +42,6 @@ import io.ostraka.node.write.UniqueCheck;
 import io.ostraka.node.write.UpdatedKeys;
 import io.ostraka.node.write.WriteChecks;
 import io.ostraka.node.write.WriteError;
-import io.ostraka.node.write.WriteFences;
 import io.ostraka.query.execute.Execution;
 import io.ostraka.query.execute.Row;
 import io.ostraka.storage.KeyLookup;
@@ -97,6 +97,9 @@ public final class TransactionWriter {
     public InsertOutcome insert(Namespace namespace, List<RawDocument> documents) {
         boolean unread = isUnread(namespace);
         CollectionEntry collection = writable(namespace);
+        if (FenceRequests.isArrival(operation)) {
+            admitArrival(collection);
+        }
         RetryableStatements retryable = transaction.retryable(sessions, operation);
         return unread ? insertUnread(collection, documents, retryable) : insertAll(collection, documents, retryable);
     }
@@ -605,17 +608,12 @@ public final class TransactionWriter {
                     "Multi-update operations are not allowed when updating the shard key field. Update one "
                             + "document at a time.");
         }
-        WriteFences fences = transaction.primary().fences();
-        Clock clock = operation.deadline().clock();
-        // A promise can outlast the writes that used it, so it is no reason to abort.
-        long promisedNanos = fences.promises().nanosUntilChange(collection.ident(), clock.nanos());
-        if (promisedNanos > 0) {
-            operation.sleep(Duration.ofNanos(promisedNanos));
-        }
-        if (!fences.admitKeyChange(collection.ident(), id, clock)) {
-            throw WRITE_CONFLICT.because(
-                    "Cannot change a shard key in %s while an updateMany or deleteMany is running on it. Retry the transaction.",
-                    collection.namespace());
+        awaitPromise(collection);
+        if (!transaction
+                .primary()
+                .fences()
+                .admitKeyChange(collection.ident(), id, operation.deadline().clock())) {
+            throw keysAreFenced(collection);
         }
         if (relocates(collection, after)) {
             return;
@@ -625,6 +623,29 @@ public final class TransactionWriter {
         }
         transaction.locks().concerns(collection.ident(), id, keyAfter.get());
         checkOwned(collection, keyAfter);
+    }
+
+    /** A promise can outlast the writes that used it, so it is no reason to abort. */
+    private void awaitPromise(CollectionEntry collection) {
+        long now = operation.deadline().clock().nanos();
+        long nanos = transaction.primary().fences().promises().nanosUntilChange(collection.ident(), now);
+        if (nanos > 0) {
+            operation.sleep(Duration.ofNanos(nanos));
+        }
+    }
+
+    private void admitArrival(CollectionEntry collection) {
+        awaitPromise(collection);
+        long now = operation.deadline().clock().nanos();
+        if (!transaction.primary().fences().promises().admitArrival(collection.ident(), now)) {
+            throw keysAreFenced(collection);
+        }
+    }
+
+    private static CommandException keysAreFenced(CollectionEntry collection) {
+        return WRITE_CONFLICT.because(
+                "Cannot change a shard key in %s while an updateMany or deleteMany is running on it. Retry the transaction.",
+                collection.namespace());
     }
 
     /** Creates a collection that becomes visible at commit. Returns false if it exists with the same options. */

@@ -20,6 +20,9 @@ public final class KeyPromises {
         OptionalLong fencedAt = OptionalLong.empty();
         OptionalLong promisedAt = OptionalLong.empty();
         boolean changeWanted;
+        boolean changeAdmitted;
+
+        /** When a key last changed here, or a document arrived with a new key. */
         OptionalLong changedAt = OptionalLong.empty();
     }
 
@@ -76,6 +79,16 @@ public final class KeyPromises {
 
     /** Returns whether a key may change now. */
     synchronized boolean admitChange(int collection, long nowNanos) {
+        boolean admitted = admitArrival(collection, nowNanos);
+        of(collection).changeAdmitted |= admitted;
+        return admitted;
+    }
+
+    /**
+     * Returns whether a document whose key has changed on another shard may arrive now. That shard can have promised nothing, because it
+     * has received the document's range since.
+     */
+    public synchronized boolean admitArrival(int collection, long nowNanos) {
         boolean admitted = nanosUntilChange(collection, nowNanos) == 0;
         if (admitted) {
             of(collection).changedAt = OptionalLong.of(nowNanos);
@@ -83,7 +96,12 @@ public final class KeyPromises {
         return admitted;
     }
 
-    /** Returns when this primary last admitted a key change. */
+    synchronized boolean hasAdmittedChange(int collection) {
+        State state = collections.get(collection);
+        return state != null && state.changeAdmitted;
+    }
+
+    /** Returns when this primary last admitted a key change or an arrival. */
     public synchronized OptionalLong lastChangeNanos(int collection) {
         State state = collections.get(collection);
         return state == null ? OptionalLong.empty() : state.changedAt;

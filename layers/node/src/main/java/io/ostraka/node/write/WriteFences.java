@@ -154,7 +154,7 @@ public final class WriteFences {
 
     /** Whether this primary has ever changed a shard key of a collection. */
     public boolean hasAdmittedKeyChange(int collection) {
-        return promises.lastChangeNanos(collection).isPresent();
+        return promises.hasAdmittedChange(collection);
     }
 
     /** Ends the fences whose routers have gone silent. */

@@ -174,4 +174,16 @@ class WriteFencesTest {
         clock.advance(Duration.ofMillis(FenceRequests.PROMISE_MILLIS));
         assertThat(later.admitKeyChange(COLLECTION, RECORD, clock)).isTrue();
     }
+
+    @Test
+    void aPromiseAlsoHoldsBackADocumentWhoseKeyChangesOnAnotherShard() {
+        KeyPromises promises = fences.promises();
+        promises.extend(COLLECTION, clock.nanos());
+        assertThat(promises.admitArrival(COLLECTION, clock.nanos())).isFalse();
+        clock.advance(Duration.ofMillis(FenceRequests.PROMISE_MILLIS));
+
+        assertThat(promises.admitArrival(COLLECTION, clock.nanos())).isTrue();
+        assertThat(promises.lastChangeNanos(COLLECTION)).hasValue(clock.nanos());
+        assertThat(fences.hasAdmittedKeyChange(COLLECTION)).isFalse();
+    }
 }

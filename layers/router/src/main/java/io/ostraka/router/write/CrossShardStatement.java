@@ -1,5 +1,7 @@
 package io.ostraka.router.write;
 
+import io.ostraka.command.request.write.FenceRequests;
+
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
@@ -59,6 +61,9 @@ public final class CrossShardStatement {
                     .put("insert", namespace.collection())
                     .put("bypassDocumentValidation", true)
                     .put("bypassEmptyTsReplacement", true);
+            if (reply.upserts().isEmpty()) {
+                FenceRequests.markArrival(insert);
+            }
             return send(
                     new ShardRequest(
                             owner,

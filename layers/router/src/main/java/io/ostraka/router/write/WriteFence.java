@@ -275,19 +275,20 @@ final class WriteFence implements AutoCloseable {
      * between them, and if the fence cannot have expired before its own term ended.
      */
     private boolean confirm(Held fence, ShardId shard, RawDocument reply, long sentNanos) {
-        // A shard that has received its first range since the promise can have changed keys long before.
-        if (promise.isPresent()
-                && !routing.shards().contains(shard)
-                && reply.get(Renew.SINCE_CHANGE_NANOS) instanceof BsonInt64 since) {
-            return since.getValue() > services.clock().nanos() - promise.get().askedNanos();
-        }
+        // Without a fence, only the key changes since the promise matter. A shard that has received a range can have
+        // had earlier ones.
+        boolean unchanged = promise.isPresent()
+                ? !(reply.get(Renew.SINCE_CHANGE_NANOS) instanceof BsonInt64 since)
+                        || since.getValue()
+                                > services.clock().nanos() - promise.get().askedNanos()
+                : BsonBoolean.TRUE.equals(reply.get(Renew.INTACT));
         Confirmed last = fence.confirmed().getOrDefault(shard, new Confirmed(NO_TERM, 0, false));
         long term = term(reply);
         boolean lasted = last.isLeased()
                 && services.clock().nanos() - last.nanos()
                         < (promise.isPresent() ? PromisedKeys.PROMISE_NANOS : LEASE_NANOS);
         fence.confirmed().put(shard, new Confirmed(term, sentNanos, lasted && term == last.term()));
-        return BsonBoolean.TRUE.equals(reply.get(Renew.INTACT))
+        return unchanged
                 && (term == last.term()
                         || last.term() == NO_TERM
                         || term == NO_TERM

@@ -23,6 +23,8 @@ public final class FenceRequests {
     public static final String TERM = "term";
 
     private static final String FIELD = "$fence";
+    private static final String OPTIONS = "$queryOptions";
+    private static final String ARRIVES = "arrives";
 
     private FenceRequests() {}
 
@@ -71,7 +73,7 @@ public final class FenceRequests {
         public static final String NAME = "_shardsvrRenewFence";
         public static final String INTACT = "intact";
 
-        /** The time since the last key change, if the primary has admitted one. */
+        /** The time since the last key change or arrival, if the primary has admitted one. */
         public static final String SINCE_CHANGE_NANOS = "sinceChangeNanos";
 
         public static Renew parse(Fields fields) {
@@ -88,6 +90,16 @@ public final class FenceRequests {
                     .put("releases", releases)
                     .build();
         }
+    }
+
+    /** Marks the insert of a document whose shard key has changed on another shard. Every release accepts this field. */
+    public static RawBuilder markArrival(RawBuilder insert) {
+        return insert.openDocument(OPTIONS).put(ARRIVES, true).close();
+    }
+
+    public static boolean isArrival(Operation insert) {
+        RawCursor options = insert.client().ofCluster() ? insert.request().find(OPTIONS) : null;
+        return options != null && options.isDocument() && options.document().find(ARRIVES) != null;
     }
 
     /** Names the fence under which a write runs. */
