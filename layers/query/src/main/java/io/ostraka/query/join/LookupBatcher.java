@@ -15,6 +15,7 @@ import io.ostraka.query.run.PipelineRow;
 import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
+import io.ostraka.query.value.ValueSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -66,6 +67,7 @@ final class LookupBatcher extends RowStream {
     /** An input row and its matches, which are null if they were not fetched. */
     private static final class Waiting {
         private final PipelineRow row;
+        private @Nullable List<BsonValue> values;
         private @Nullable List<RawDocument> found;
         private int last;
 
@@ -146,11 +148,27 @@ final class LookupBatcher extends RowStream {
             if (row == null) {
                 return;
             }
-            ahead.add(new Waiting(row));
+            Waiting waiting = new Waiting(row);
+            ahead.add(waiting);
+            if (row.sharesValues() && documents > 1) {
+                // Each row has its own copy of the join values that come from a shared field, and may encode that
+                // field.
+                waitingBytes += heapBytes(local(waiting));
+            }
             // $unwind charges the document that its rows share.
             waitingBytes += row.heapBytesBeside(previous);
             previous = row.sharesValues() ? new PipelineRow(row) : null;
         }
+    }
+
+    /** Estimates the heap that join values and their keys occupy. */
+    private static long heapBytes(List<BsonValue> values) {
+        ValueSize size = new ValueSize("$lookup");
+        long bytes = 0;
+        for (BsonValue value : values) {
+            bytes += 2 * size.clear().add(value).heapBytes();
+        }
+        return bytes;
     }
 
     private void fetchMatches() {
@@ -158,12 +176,12 @@ final class LookupBatcher extends RowStream {
         Collection<Waiting> withoutValue = new ArrayList<>();
         BsonArray values = new BsonArray();
         for (Waiting each : ahead) {
-            Optional<List<BsonValue>> local = local(each.row);
+            List<BsonValue> local = local(each);
             if (local.isEmpty()) {
                 continue;
             }
             each.found = new ArrayList<>();
-            for (BsonValue value : local.get()) {
+            for (BsonValue value : local) {
                 Collection<Waiting> same = value.isNull()
                         ? withoutValue
                         : wanted.computeIfAbsent(context.collation().key(value), _ -> new ArrayList<>());
@@ -212,9 +230,13 @@ final class LookupBatcher extends RowStream {
         return true;
     }
 
-    /** Returns a row's join values, or empty unless they are a few plain values. */
-    private Optional<List<BsonValue>> local(PipelineRow row) {
-        return Optional.of(key.local().apply(row)).filter(all -> all.stream().allMatch(JoinValues::isPlain));
+    /** Returns a row's join values, or none unless all are plain. */
+    private List<BsonValue> local(Waiting waiting) {
+        if (waiting.values == null) {
+            List<BsonValue> all = key.local().apply(waiting.row);
+            waiting.values = all.stream().allMatch(JoinValues::isPlain) ? all : List.of();
+        }
+        return waiting.values;
     }
 
     @Override

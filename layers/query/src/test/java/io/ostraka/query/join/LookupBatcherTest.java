@@ -26,6 +26,7 @@ import org.bson.BsonInt32;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 /** What many documents are joined with at once is what each is joined with alone. */
 class LookupBatcherTest {
@@ -147,5 +148,34 @@ class LookupBatcherTest {
                 .isEqualTo(docs("[{_id: 0, n: 0}, {_id: 1, n: 1000}]"));
         assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(200L << 20);
         assertThat(queries.get()).isLessThan(15);
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "let: {v: {$concat: ['$r.text', '$r.lines']}}, pipeline: [{$match: {$expr: {$eq: ['$_id', '$$v']}}}]",
+                "localField: 'r', foreignField: '_id'",
+                "localField: 'r.members', foreignField: '_id'"
+            })
+    void largeJoinValuesFromASharedFieldLimitTheBatch(String condition) {
+        List<String> lines =
+                IntStream.range(0, 500).mapToObj(i -> "'" + i + "'").toList();
+        List<String> members = IntStream.range(0, 10)
+                .mapToObj(i -> "'" + i + "y".repeat(20 << 10) + "'")
+                .toList();
+        List<RawDocument> report =
+                docs("[{r: {lines: " + lines + ", members: " + members + ", text: '" + "x".repeat(200 << 10) + "'}}]");
+        ForeignCollections foreign = (_, _, _) -> DocumentStream.of(List.of());
+        Pipeline pipeline = Pipeline.parse(docs("[{$unwind: '$r.lines'}, {$lookup: {from: 'others', " + condition
+                + ", as: 'all'}}, {$project: {all: 1}}]"));
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+
+        try (DocumentStream rows = pipeline.open(DocumentStream.of(report), CONTEXT.with(foreign))) {
+            for (int row = 0; row < lines.size(); row++) {
+                long before = threads.getCurrentThreadAllocatedBytes();
+                assertThat(rows.next()).isNotNull();
+                assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64L << 20);
+            }
+        }
     }
 }
