@@ -2,6 +2,7 @@ package io.ostraka.core.bson;
 
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -127,6 +128,17 @@ public final class Views {
         BsonDocument copy = new BsonDocument();
         value.asDocument().forEach((name, field) -> copy.put(name, detach(field)));
         return copy;
+    }
+
+    /** Passes each byte array that the views in a value keep alive. */
+    public static void forEachBuffer(BsonValue value, Consumer<byte[]> buffers) {
+        if (value instanceof EncodedValue view) {
+            buffers.accept(view.raw().array());
+        } else if (value instanceof BsonArray array) {
+            array.forEach(element -> forEachBuffer(element, buffers));
+        } else if (value instanceof BsonDocument document) {
+            document.values().forEach(field -> forEachBuffer(field, buffers));
+        }
     }
 
     private static boolean hasViews(BsonValue value) {

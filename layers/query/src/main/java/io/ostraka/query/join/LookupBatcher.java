@@ -19,11 +19,14 @@ import io.ostraka.query.value.ValueSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
+import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
+import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -61,6 +64,7 @@ final class LookupBatcher extends RowStream {
     private @Nullable List<RawDocument> currentMatches;
     private int documents = FEW_DOCUMENTS;
     private @Nullable PipelineRow previous;
+    private Set<byte[]> previousBuffers = Set.of();
     private long waitingBytes;
     private boolean stopped;
 
@@ -151,14 +155,28 @@ final class LookupBatcher extends RowStream {
             Waiting waiting = new Waiting(row);
             ahead.add(waiting);
             if (row.sharesValues() && documents > 1) {
-                // Each row has its own copy of the join values that come from a shared field, and may encode that
-                // field.
+                // Each row copies the join values that come from a shared field.
                 waitingBytes += heapBytes(local(waiting));
             }
-            // $unwind charges the document that its rows share.
-            waitingBytes += row.heapBytesBeside(previous);
-            previous = row.sharesValues() ? new PipelineRow(row) : null;
+            waitingBytes += addedHeapBytes(row);
         }
+    }
+
+    /** Estimates what a row keeps alive and the previous one does not. {@code $unwind} charges the document that they share. */
+    private long addedHeapBytes(PipelineRow row) {
+        if (!row.sharesValues()) {
+            previous = null;
+            previousBuffers = Set.of();
+            return row.heapBytes();
+        }
+        Set<byte[]> buffers = Collections.newSetFromMap(new IdentityHashMap<>(2));
+        long bytes = row.heapBytesBeside(previous, buffers::add);
+        for (byte[] buffer : buffers) {
+            bytes += previousBuffers.contains(buffer) ? 0 : buffer.length;
+        }
+        previous = new PipelineRow(row);
+        previousBuffers = buffers;
+        return bytes;
     }
 
     /** Estimates the heap that join values and their keys occupy. */

@@ -14,6 +14,7 @@ import io.ostraka.query.value.Values;
 import java.util.BitSet;
 import java.util.HashMap;
 import java.util.Map;
+import java.util.function.Consumer;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
 import org.bson.BsonValue;
@@ -171,18 +172,27 @@ public final class PipelineRow {
         for (int slot = 0; slot < found.length; slot++) {
             Change change = changeOf(slot);
             if (change != null && change.decoded != null && !(change.decoded instanceof EncodedValue)) {
-                bytes += sharesValues ? heapBytesBeside(change.decoded, null) : DECODED_GROWTH * change.bytes;
+                bytes += sharesValues ? heapBytesBeside(change.decoded, null, _ -> {}) : DECODED_GROWTH * change.bytes;
             }
         }
         return bytes;
     }
 
-    /** Like {@link #heapBytes}, but without what an earlier row of the same unwound document keeps alive too. */
+    /**
+     * Like {@link #heapBytes}, but without what an earlier row of the same unwound document keeps alive too.
+     *
+     * @param buffers receives the byte arrays that the row's own values keep alive, which can be much larger than those values
+     */
     @SuppressWarnings("ReferenceEquality")
-    public long heapBytesBeside(@Nullable PipelineRow earlier) {
+    public long heapBytesBeside(@Nullable PipelineRow earlier, Consumer<byte[]> buffers) {
         if (earlier == null || earlier.stored != stored) {
             return heapBytes();
         }
+        Consumer<byte[]> own = buffer -> {
+            if (buffer != stored.array()) {
+                buffers.accept(buffer);
+            }
+        };
         long bytes = (long) SLOT_HEAP_BYTES * found.length;
         for (int slot = 0; slot < found.length; slot++) {
             Change change = changeOf(slot);
@@ -191,26 +201,31 @@ public final class PipelineRow {
             }
             if (change.encoded != null) {
                 bytes += change.bytes;
+                own.accept(change.encoded.array());
+                if (change.decoded != null) {
+                    Views.forEachBuffer(change.decoded, own);
+                }
             } else if (change.decoded != null) {
-                bytes += heapBytesBeside(change.decoded, earlier.get(slot));
+                bytes += heapBytesBeside(change.decoded, earlier.get(slot), own);
             }
         }
         return bytes;
     }
 
     @SuppressWarnings("ReferenceEquality")
-    private static long heapBytesBeside(BsonValue value, @Nullable BsonValue earlier) {
+    private static long heapBytesBeside(BsonValue value, @Nullable BsonValue earlier, Consumer<byte[]> buffers) {
         if (value == earlier) {
             return 0;
         }
         if (value instanceof EncodedValue
                 || !(value instanceof BsonDocument fields)
                 || !(earlier instanceof BsonDocument other)) {
+            Views.forEachBuffer(value, buffers);
             return new ValueSize("A computed document").add(value).heapBytes();
         }
         long bytes = 0;
         for (Map.Entry<String, BsonValue> field : fields.entrySet()) {
-            bytes += SLOT_HEAP_BYTES + heapBytesBeside(field.getValue(), other.get(field.getKey()));
+            bytes += SLOT_HEAP_BYTES + heapBytesBeside(field.getValue(), other.get(field.getKey()), buffers);
         }
         return bytes;
     }

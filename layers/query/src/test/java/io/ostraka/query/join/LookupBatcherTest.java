@@ -15,6 +15,7 @@ import io.ostraka.query.run.ForeignCollections;
 import io.ostraka.query.run.RunContext;
 import java.lang.management.ManagementFactory;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.List;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicInteger;
@@ -168,13 +169,38 @@ class LookupBatcherTest {
         ForeignCollections foreign = (_, _, _) -> DocumentStream.of(List.of());
         Pipeline pipeline = Pipeline.parse(docs("[{$unwind: '$r.lines'}, {$lookup: {from: 'others', " + condition
                 + ", as: 'all'}}, {$project: {all: 1}}]"));
-        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
 
-        try (DocumentStream rows = pipeline.open(DocumentStream.of(report), CONTEXT.with(foreign))) {
-            for (int row = 0; row < lines.size(); row++) {
+        assertSmallBatches(pipeline.open(DocumentStream.of(report), CONTEXT.with(foreign)), lines.size());
+    }
+
+    @ParameterizedTest
+    @ValueSource(
+            strings = {
+                "{$set: {all: {$last: '$all'}}}",
+                "{$unwind: '$all'}, {$match: {$expr: {$gt: ['$all._id', '$lines']}}}"
+            })
+    void aSmallPartOfAnEarlierJoinCountsAllThatItKeepsAlive(String narrowing) {
+        List<RawDocument> report =
+                docs("[{lines: " + Collections.nCopies(300, 1) + ", text: '" + "x".repeat(20 << 10) + "'}]");
+        List<RawDocument> matches = docs("[{_id: 1, k: 1, text: '" + "y".repeat(500 << 10) + "'}, {_id: 2, k: 1}]");
+        ForeignCollections foreign =
+                (from, _, _) -> DocumentStream.of(from.equals(Optional.of("first")) ? matches : List.of());
+        Pipeline pipeline = Pipeline.parse(docs(
+                "[{$unwind: '$lines'}, {$lookup: {from: 'first', localField: 'lines', foreignField: 'k', as: 'all'}}, "
+                        + narrowing
+                        + ", {$lookup: {from: 'second', localField: 'all._id', foreignField: '_id', as: 'next'}},"
+                        + " {$project: {next: 1}}]"));
+
+        assertSmallBatches(pipeline.open(DocumentStream.of(report), CONTEXT.with(foreign)), 300);
+    }
+
+    private static void assertSmallBatches(DocumentStream rows, int count) {
+        ThreadMXBean threads = (ThreadMXBean) ManagementFactory.getThreadMXBean();
+        try (rows) {
+            for (int row = 0; row < count; row++) {
                 long before = threads.getCurrentThreadAllocatedBytes();
                 assertThat(rows.next()).isNotNull();
-                assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(64L << 20);
+                assertThat(threads.getCurrentThreadAllocatedBytes() - before).isLessThan(48L << 20);
             }
         }
     }
