@@ -1,13 +1,12 @@
 package io.ostraka.node.transaction;
 
-import io.ostraka.command.request.write.FenceRequests;
-
 import static io.ostraka.core.error.ErrorCode.INVALID_OPTIONS;
 import static io.ostraka.core.error.ErrorCode.OPERATION_NOT_SUPPORTED_IN_TRANSACTION;
 import static io.ostraka.core.error.ErrorCode.UPDATED_TOO_LARGE;
 import static io.ostraka.core.error.ErrorCode.WRITE_CONFLICT;
 
 import io.ostraka.command.dispatch.RetryLabels;
+import io.ostraka.command.request.write.FenceRequests;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.error.CommandException;

@@ -1,7 +1,6 @@
 package io.ostraka.router.write;
 
 import io.ostraka.command.request.write.FenceRequests;
-
 import io.ostraka.command.transaction.ParticipantReply;
 import io.ostraka.core.bson.RawBuilder;
 import io.ostraka.core.bson.RawDocument;
