@@ -25,6 +25,7 @@ public final class Main {
 
               start     Start a host of a cluster: a router, and the members that the cluster gives it
               init      Create a cluster on a host, once
+              status    Show the hosts, replica sets and problems of a cluster
               cluster   Start a complete sharded cluster in one process
               demo      Start a cluster with the web console and a sample workload
               mongod    Start a replica set member, a shard (--shardsvr) or a config server (--configsvr)
@@ -91,6 +92,7 @@ public final class Main {
             case "train" -> Training.run(console); // for the launcher
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "undo" -> runTool("io.ostraka.undo.cli.UndoTool", arguments);
+            case "status" -> runTool("io.ostraka.status.StatusTool", arguments);
             case "sync" -> runTool("io.ostraka.sync.cli.SyncTool", arguments);
             case "backup", "restore" ->
                 runTool(

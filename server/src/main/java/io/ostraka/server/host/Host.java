@@ -16,6 +16,7 @@ import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
+import io.ostraka.router.monitor.HostKeys;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.server.process.RoleOptions;
 import io.ostraka.server.process.RouterProcess;
@@ -212,7 +213,11 @@ public final class Host implements AutoCloseable {
                         settings.process().hooks()),
                 configServers,
                 Optional.of(HostDirectory.own(settings.directory())),
-                List.of(identify, init.command(), exchange.command()));
+                List.of(
+                        identify,
+                        init.command(),
+                        exchange.command(),
+                        HostKeys.command(settings.process().key())));
     }
 
     private HostReport.Identity identity() {

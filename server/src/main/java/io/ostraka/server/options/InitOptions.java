@@ -23,7 +23,7 @@ public final class InitOptions {
               --tlsMode, --tlsCertificateKeyFile, --tlsCAFile, --clusterAuthMode and the other TLS options, as for a host
             """;
 
-    private static final String OWN_FLAGS = "(tls|ssl).*|keyFile|clusterAuthMode|rootPasswordFile|absentHosts|config";
+    private static final String OWN_FLAGS = MemberLogin.FLAGS + "|rootPasswordFile|absentHosts";
 
     private InitOptions() {}
 

@@ -1,9 +1,11 @@
 package io.ostraka.server.options;
 
 import io.ostraka.core.error.CommandException;
+import io.ostraka.core.error.ErrorCode;
 import io.ostraka.server.process.SecuritySettings;
 import io.ostraka.wire.auth.ClusterAuthMode;
 import io.ostraka.wire.auth.ClusterKey;
+import io.ostraka.wire.auth.KeyRing;
 import io.ostraka.wire.tls.Tls;
 import io.ostraka.wire.tls.TlsSettings;
 import java.nio.file.Path;
@@ -125,14 +127,21 @@ public final class SecurityOptions {
                 return new SecuritySettings(false, Optional.empty(), auditPath, tls);
             }
             // A standalone server has no peers, so it uses a key that no other process knows.
-            List<String> keys = mode.isEmpty()
-                    ? List.of(SecuritySettings.randomSecret())
-                    : keyFile.map(KeyFile::read).orElse(List.of());
+            List<String> withoutFile = mode.isEmpty() ? List.of(SecuritySettings.randomSecret()) : List.of();
+            KeyRing keys = new KeyRing(() -> keyFile.isPresent() ? readKeys(keyFile.get()) : withoutFile);
             ClusterKey key = ClusterKey.secured(mode.orElse(ClusterAuthMode.KEY_FILE), keys, tls);
             return new SecuritySettings(
                     !transition, Optional.of(transition ? key.inTransition() : key), auditPath, tls);
         } catch (CommandException e) {
             throw new OptionError(e.getMessage());
+        }
+    }
+
+    private static List<String> readKeys(Path file) {
+        try {
+            return KeyFile.read(file);
+        } catch (OptionError e) {
+            throw ErrorCode.BAD_VALUE.because("%s", String.valueOf(e.getMessage()));
         }
     }
 

@@ -284,6 +284,9 @@ public final class MemberProcess implements AutoCloseable {
     private void startTasks(ProcessSettings process) {
         member.startMaintenance();
         CertificateWatch.start(process, member.set()::configuredAddress, foundation.tasks(), health);
+        if (process.host().isEmpty()) {
+            KeyFileWatch.start(process, foundation.tasks(), health);
+        }
         cluster.binding().ifPresent(binding -> binding.start(foundation.tasks()));
         foundation
                 .tasks()

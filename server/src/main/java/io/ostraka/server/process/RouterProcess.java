@@ -61,6 +61,7 @@ public final class RouterProcess implements AutoCloseable {
         }
         access.start(router.tasks());
         CertificateWatch.start(settings, ports::address, router.tasks(), router.health());
+        KeyFileWatch.start(settings, router.tasks(), router.health());
         balancerPort.acceptors().forEach(router::serveLoadBalancer);
         ports.serve(router::serve);
         SharedJvm.addRouter(this);

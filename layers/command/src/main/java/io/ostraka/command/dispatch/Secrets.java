@@ -17,6 +17,8 @@ public final class Secrets {
             "pwd",
             "_ostrakaInit",
             "credentials",
+            "_ostrakaCompareKeys",
+            "proofs",
             "saslStart",
             "payload",
             "saslContinue",

@@ -87,9 +87,11 @@ final class ClusterOverview {
                             .toList());
         }
         routers.addAll(hasMetadata ? probe.routers() : probe.known.routers());
+        HostKeys keys = new HostKeys(probe, probe.known.hosts().keySet());
         List<Document> described =
                 probe.parallel(routers, host -> ReplicaSetHealth.member(probe, host, Optional.empty()));
         problems.addAll(0, hosts.addTo(reply, described));
+        keys.addTo(described, self).ifPresent(problems::add);
         described.forEach(router -> problems.addAll(ReplicaSetHealth.reportedBy(router)));
         ReplicaSetHealth.mergeRepeated(problems);
         return reply.append("routers", described)

@@ -16,6 +16,7 @@ import io.ostraka.core.placement.ShardId;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ShardCursor;
 import io.ostraka.router.routing.Routing;
+import io.ostraka.wire.auth.ClusterKey;
 import io.ostraka.wire.client.ClusterClient;
 import java.util.ArrayList;
 import java.util.Collection;
@@ -79,6 +80,25 @@ final class ClusterProbe {
             }
             return Optional.empty();
         }
+    }
+
+    /** Runs an administrative command whose failure does not mark the process as down. */
+    Optional<BsonDocument> tryCall(String host, Document command) {
+        if (failures.containsKey(host)) {
+            return Optional.empty();
+        }
+        try {
+            return Optional.of(
+                    client.run(host, "admin", RawDocument.of(command.toBsonDocument()), limited(MEMBER_TIMEOUT_MILLIS))
+                            .toBson());
+        } catch (CommandException error) {
+            operation.checkAlive();
+            return Optional.empty();
+        }
+    }
+
+    ClusterKey key() {
+        return client.key();
     }
 
     String failure(String host) {

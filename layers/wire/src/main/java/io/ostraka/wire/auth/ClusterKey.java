@@ -10,6 +10,7 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.concurrent.atomic.AtomicReference;
 import org.bson.BsonBinary;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
 /** The credentials with which the processes of a cluster authenticate each other. Thread-safe. */
@@ -22,20 +23,21 @@ public final class ClusterKey {
     public static final int MAX_KEYS = 2;
 
     private static final int MIN_STRONG_LENGTH = 22; // 128 bits in base64.
+    private static final String COMPARISON_LABEL = "compare";
 
     private final Optional<SharedSecret> unsecured;
-    private final SaltedKeys keys;
+    private final KeyRing keys;
     private final Optional<BsonBinary> salt;
     private final Optional<Tls> tls;
     private final AtomicReference<Optional<ClusterAuthMode>> mode;
     private final Introduction introduction;
 
     private ClusterKey(
-            Optional<SharedSecret> unsecured, SaltedKeys keys, Optional<ClusterAuthMode> mode, Optional<Tls> tls) {
+            Optional<SharedSecret> unsecured, KeyRing keys, Optional<ClusterAuthMode> mode, Optional<Tls> tls) {
         this.unsecured = unsecured;
         this.keys = keys;
-        salt = keys.isEmpty() ? Optional.empty() : Optional.of(new BsonBinary(SharedSecret.randomBytes()));
-        var _ = keys.derive(salt); // Keeps the cost out of the first handshake.
+        salt = keys.current().isEmpty() ? Optional.empty() : Optional.of(new BsonBinary(SharedSecret.randomBytes()));
+        var _ = keys.current().derive(salt); // Keeps the cost out of the first handshake.
         this.mode = new AtomicReference<>(mode);
         this.tls = tls;
         introduction = Introduction.NONE;
@@ -63,18 +65,23 @@ public final class ClusterKey {
     public static ClusterKey of(String secret) {
         return new ClusterKey(
                 Optional.of(new SharedSecret(secret.getBytes(StandardCharsets.UTF_8))),
-                new SaltedKeys(List.of()),
+                KeyRing.of(List.of()),
                 Optional.empty(),
                 Optional.empty());
     }
 
     /** Creates credentials that every peer must match. Throws BadValue if the mode lacks its keys or certificates. */
     public static ClusterKey secured(ClusterAuthMode mode, List<String> keys, Optional<Tls> tls) {
-        if (mode != ClusterAuthMode.X509 && keys.isEmpty()) {
+        return secured(mode, KeyRing.of(keys), tls);
+    }
+
+    /** Creates such credentials with keys that can be reloaded. */
+    public static ClusterKey secured(ClusterAuthMode mode, KeyRing keys, Optional<Tls> tls) {
+        if (mode != ClusterAuthMode.X509 && keys.current().isEmpty()) {
             throw BAD_VALUE.because("clusterAuthMode %s requires --keyFile.", mode);
         }
         checkCertificates(mode, tls);
-        return new ClusterKey(Optional.empty(), new SaltedKeys(keys), Optional.of(mode), tls);
+        return new ClusterKey(Optional.empty(), keys, Optional.of(mode), tls);
     }
 
     private static void checkCertificates(ClusterAuthMode mode, Optional<Tls> tls) {
@@ -135,12 +142,47 @@ public final class ClusterKey {
     }
 
     public boolean hasShortKey() {
-        return keys.hasShortKey();
+        return keys.current().hasShortKey();
+    }
+
+    public KeyRing ring() {
+        return keys;
+    }
+
+    /** Returns the number of keys that authenticate a member in the current mode. */
+    public int keyCount() {
+        return mode().equals(Optional.of(ClusterAuthMode.X509))
+                ? 0
+                : keys.current().size();
+    }
+
+    /**
+     * Returns a proof of each key under {@link #salt}, for another process's {@link #hasSameKeys}. A proof allows no login, but
+     * guesses of a key can be tested against it, so only members may see it.
+     */
+    public List<BsonBinary> keyProofs() {
+        return keys(salt).stream()
+                .map(secret -> new BsonBinary(secret.sign(COMPARISON_LABEL)))
+                .toList();
+    }
+
+    /** Whether the process with this salt and these {@link #keyProofs} has exactly the keys of this one. */
+    public boolean hasSameKeys(BsonBinary theirSalt, List<? extends BsonValue> proofs) {
+        List<SharedSecret> own = keys(Optional.of(theirSalt));
+        for (SharedSecret secret : own) {
+            byte[] expected = secret.sign(COMPARISON_LABEL);
+            if (proofs.stream().noneMatch(proof -> SharedSecret.matches(expected, proof))) {
+                return false;
+            }
+        }
+        return own.size() == proofs.size();
     }
 
     /** Returns the keys that authenticate a member in the current mode, for the salt of a handshake. */
     public List<SharedSecret> keys(Optional<BsonBinary> agreedSalt) {
-        return mode().equals(Optional.of(ClusterAuthMode.X509)) ? List.of() : keys.derive(agreedSalt);
+        return mode().equals(Optional.of(ClusterAuthMode.X509))
+                ? List.of()
+                : keys.current().derive(agreedSalt);
     }
 
     /** Whether a verified certificate with this subject authenticates a member in the current mode. */
@@ -151,6 +193,6 @@ public final class ClusterKey {
 
     /** Creates a signer of cluster times, if access control is enforced and there is a key. */
     public Optional<ClusterTimeSigner> timeSigner() {
-        return isEnforced() && !keys.isEmpty() ? Optional.of(new ClusterTimeSigner()) : Optional.empty();
+        return isEnforced() && !keys.current().isEmpty() ? Optional.of(new ClusterTimeSigner()) : Optional.empty();
     }
 }

@@ -23,6 +23,10 @@ final class SaltedKeys {
         return keys.isEmpty();
     }
 
+    int size() {
+        return keys.size();
+    }
+
     boolean hasShortKey() {
         return keys.stream().anyMatch(ClusterKey::isShort);
     }

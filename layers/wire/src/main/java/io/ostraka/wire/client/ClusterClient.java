@@ -136,6 +136,10 @@ public final class ClusterClient implements AutoCloseable {
         forbidsScripts.set(true);
     }
 
+    public ClusterKey key() {
+        return parts.key();
+    }
+
     public Optional<BsonValue> replicaSetId() {
         return replicaSetId;
     }

@@ -6,6 +6,7 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.cli.BackupTool;
 import io.ostraka.lab.cli.LabCommand;
+import io.ostraka.status.StatusTool;
 import io.ostraka.sync.cli.SyncTool;
 import io.ostraka.sync.client.Output;
 import io.ostraka.undo.cli.UndoTool;
@@ -23,6 +24,7 @@ class ToolOptionsTest {
     private static final Path PAGE = Path.of("../../docs/reference/tools.md");
     private static final List<String> COMMANDS = List.of(
             "init",
+            "status",
             "cluster",
             "demo",
             "backup",
@@ -69,6 +71,7 @@ class ToolOptionsTest {
         int exitCode = switch (words.getFirst()) {
             case "backup", "restore" -> BackupTool.run(words, new Reporter(writer, writer, false), stop);
             case "undo" -> UndoTool.run(options, writer, writer, stop);
+            case "status" -> StatusTool.run(options, new Output(writer, writer), stop);
             case "sync" -> SyncTool.run(options, new Output(writer, writer), stop);
             case "lab" -> LabCommand.run(options, writer, writer, false);
             default -> runInChildProcess(words, writer);

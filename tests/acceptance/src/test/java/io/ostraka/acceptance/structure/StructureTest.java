@@ -193,6 +193,7 @@ class StructureTest {
                 only(
                         "com.mongodb..",
                         "io.ostraka.backup..",
+                        "io.ostraka.status..",
                         "io.ostraka.sync..",
                         "io.ostraka.undo..",
                         "io.ostraka.junit..",
