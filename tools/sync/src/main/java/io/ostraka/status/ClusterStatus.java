@@ -57,6 +57,13 @@ public record ClusterStatus(
             sets.add(replicaSet(text(shard, "shard"), documents(shard, "members")));
         }
         List<Problem> problems = problems(overview, sets);
+        for (Problem problem : problems) {
+            // A host without a cluster probes config servers that do not exist, and have lost nothing.
+            if (problem.code().equals("notJoined")
+                    && documents(overview, "hosts").isEmpty()) {
+                return new ClusterStatus(false, List.of(), List.of(), List.of(), List.of(problem));
+            }
+        }
         return new ClusterStatus(problems.isEmpty(), hosts(overview), sets, moves(overview), problems);
     }
 

@@ -4,9 +4,11 @@ import com.mongodb.ConnectionString;
 import com.mongodb.MongoClientSettings;
 import com.mongodb.MongoException;
 import com.mongodb.MongoSecurityException;
+import com.mongodb.MongoTimeoutException;
 import com.mongodb.ReadPreference;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
+import com.mongodb.connection.ServerDescription;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.sync.client.Bsons;
@@ -15,6 +17,7 @@ import io.ostraka.wire.tls.ClientUri;
 import java.io.IOException;
 import java.security.GeneralSecurityException;
 import java.util.Map;
+import java.util.StringJoiner;
 import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -63,6 +66,8 @@ final class UserSource implements OverviewSource {
                     Failures.describe(e) + ". With --keyFile, status needs no login and no config server.",
                     !rejected,
                     e);
+        } catch (MongoTimeoutException e) {
+            throw new Unavailable(describeServers(), true, e);
         } catch (MongoException e) {
             if (e.getCode() == ErrorCode.COMMAND_NOT_FOUND.number()) {
                 throw Unavailable.notARouter(e);
@@ -73,6 +78,18 @@ final class UserSource implements OverviewSource {
             }
             throw new Unavailable(Failures.describe(e), true, e);
         }
+    }
+
+    private String describeServers() {
+        StringJoiner reasons = new StringJoiner("; ", "No router replied (", "). Check the addresses and TLS options.");
+        for (ServerDescription server : client.getClusterDescription().getServerDescriptions()) {
+            Throwable failure = server.getException();
+            while (failure != null && failure.getCause() != null) {
+                failure = failure.getCause();
+            }
+            reasons.add(server.getAddress() + ": " + (failure == null ? "timed out" : failure.getMessage()));
+        }
+        return reasons.toString();
     }
 
     @Override

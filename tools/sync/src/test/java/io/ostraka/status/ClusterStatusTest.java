@@ -79,6 +79,16 @@ class ClusterStatusTest {
     }
 
     @Test
+    void aHostWithoutAClusterHasNotLostAMajority() {
+        ClusterStatus status = with("""
+                {hosts: [], shards: [], configServers: [{host: 'a:2', state: 'DOWN'}],
+                 problems: [{code: 'noPrimary'}, {code: 'notJoined'}]}""");
+
+        assertThat(status.problems()).extracting(Problem::code).containsExactly("notJoined");
+        assertThat(status.replicaSets()).isEmpty();
+    }
+
+    @Test
     void namesCannotControlTheTerminal() {
         ClusterStatus status = with("""
                 {hosts: [{host: 'a:1', locality: 'x\\u001b[2J$1'}],
