@@ -1,5 +1,6 @@
 package io.ostraka.server.host;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.CheckedFile;
@@ -15,7 +16,6 @@ import io.ostraka.replication.raft.LastProposal;
 import io.ostraka.replication.raft.RaftFailure;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostReport;
-import io.ostraka.sharding.hosts.ManagedSet;
 import io.ostraka.storage.directory.FolderRefused;
 import io.ostraka.storage.directory.Stamp;
 import java.io.IOException;
@@ -184,7 +184,7 @@ final class KeptData {
             if (!isHeld(folder, primary.history())) {
                 return Finding.kept("Nothing proves that the replica set has all of its writes.");
             }
-            boolean replaced = view.caughtUp() >= ManagedSet.VOTERS
+            boolean replaced = view.caughtUp() >= HostPlacement.MIN_VOTERS
                     && !view.ids().contains(Stamp.read(folder).memberId().toString());
             return replaced ? Finding.REDUNDANT : Finding.WAITING;
         } catch (CommandException e) {

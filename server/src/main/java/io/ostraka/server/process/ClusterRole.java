@@ -167,6 +167,7 @@ final class ClusterRole {
                         .toList());
         rejoinCheck = unstarted::checkRejoin;
         member.set().format().checkUpgradeWith(unstarted::checkFormatUpgrade);
+        member.rules().checkPlacementWith(unstarted::checkPlacement);
         commands.addAll(configCommands.like(unstarted.commands()));
         sections.put(
                 "shardedIndexConsistency",

@@ -59,6 +59,8 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
             directShardAccess(false),
             HOST_REPLACEMENT,
             new BsonDocument(AFTER, new BsonInt32(300)),
+            HostPlacement.NAME,
+            HostPlacement.DEFAULT.toBson(),
             SNAPSHOT_HISTORY,
             new BsonDocument(WINDOW, new BsonString("default"))));
 
@@ -108,6 +110,10 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
             }
             return parameter;
         }
+        if (name.equals(HostPlacement.NAME)) {
+            var _ = HostPlacement.DEFAULT.with(value);
+            return parameter;
+        }
         if (name.equals(DIRECT_SHARD_ACCESS) && value.equals(directShardAccess(true))) {
             return parameter;
         }
@@ -128,6 +134,10 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     ClusterParameters with(BsonDocument parameter) {
         Map<String, BsonDocument> changed = new TreeMap<>(set);
         parameter.forEach((name, value) -> changed.put(name, value.asDocument()));
+        // An omitted field keeps its value, so that a switchover cannot change the number of voters by accident.
+        if (parameter.get(HostPlacement.NAME) instanceof BsonDocument fields) {
+            changed.put(HostPlacement.NAME, placement().with(fields).toBson());
+        }
         return new ClusterParameters(changed, writesBlocked);
     }
 
@@ -186,6 +196,10 @@ public record ClusterParameters(Map<String, BsonDocument> set, boolean writesBlo
     public long hostReplacementSeconds() {
         return seconds(set.getOrDefault(HOST_REPLACEMENT, known(HOST_REPLACEMENT)), AFTER)
                 .orElseThrow();
+    }
+
+    public HostPlacement placement() {
+        return HostPlacement.DEFAULT.with(value(HostPlacement.NAME));
     }
 
     private static OptionalLong seconds(BsonDocument value, String field) {

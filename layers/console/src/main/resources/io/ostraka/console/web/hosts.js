@@ -4,6 +4,24 @@ import { badge, card, element, memberLink, muted, row, table, verdict } from "./
 
 const HOST_TONES = { up: "good", draining: "warning", away: "critical" };
 const MEMBER_TONES = { PRIMARY: "good", SECONDARY: "muted", DOWN: "critical" };
+const LOSS_OUTCOMES = {
+  continues: ["stops nothing", "good"],
+  needsRecovery: ["needs recovery, loses nothing", "warning"],
+  mayLoseWrites: ["needs recovery, can lose the last writes", "warning"],
+};
+
+function localityRow({ name, ifLost, withoutSurvivor }, { preferredLocality, majorityLocality }) {
+  return keyed(name, [
+    row(
+      name || "(none)",
+      name !== "" && name === preferredLocality && badge("preferred", "muted"),
+      name === majorityLocality && badge("majority", "muted"),
+    ),
+    withoutSurvivor.length > 0
+      ? badge(`leaves no current copy of ${withoutSurvivor.join(", ")}`, "critical")
+      : badge(...LOSS_OUTCOMES[ifLost]),
+  ]);
+}
 
 function hostRow({ host, state, reachable, locality, zones, version, members }) {
   return keyed(host, [
@@ -35,7 +53,7 @@ function moveRow({ name, move: { reason, from, to, blockedBy } }) {
 }
 
 /** Returns nothing for a cluster of separate mongod and mongos processes. */
-export function hostsCard({ hosts, replicaSets, survivesHostLoss }) {
+export function hostsCard({ hosts, replicaSets, survivesHostLoss, placement, localities = [] }) {
   if (!hosts) return undefined;
   return card(
     "Hosts",
@@ -45,6 +63,11 @@ export function hostsCard({ hosts, replicaSets, survivesHostLoss }) {
         verdict(`the cluster ${survivesHostLoss ? "survives" : "would not survive"} the loss of one more host`),
       ),
     table(["Host", "Location", "Version", "Members"], hosts.map(hostRow)),
+    localities.length > 0 &&
+      table(
+        ["Locality", "Its loss"],
+        localities.map((locality) => localityRow(locality, placement)),
+      ),
     replicaSets.filter(({ move }) => move).map(moveRow),
   );
 }

@@ -3,6 +3,7 @@ package io.ostraka.node.member;
 import static io.ostraka.core.error.ErrorCode.ILLEGAL_OPERATION;
 
 import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.command.dispatch.QueryRules;
 import io.ostraka.command.dispatch.TenantFields;
 import io.ostraka.command.dispatch.WriteBlock;
@@ -17,6 +18,7 @@ import io.ostraka.node.view.CachedDocuments;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.function.Consumer;
 import java.util.function.UnaryOperator;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -38,6 +40,11 @@ public final class StoredRules implements QueryRules {
     private final Member member;
     private volatile CachedDocuments settings;
     private volatile Known known;
+    private volatile Consumer<HostPlacement> placementCheck = _ -> {
+        throw ILLEGAL_OPERATION.because(
+                "Cluster parameter %s applies only to a cluster of hosts. Set it through a router that 'ostraka start' runs.",
+                HostPlacement.NAME);
+    };
 
     StoredRules(Member member) {
         this.member = member;
@@ -96,6 +103,16 @@ public final class StoredRules implements QueryRules {
             throw ILLEGAL_OPERATION.because("Cluster-wide settings must be changed through a router, not on a shard");
         }
         return store(how, operation);
+    }
+
+    /** Lets a config server accept the cluster parameter {@code placement}, which every other member rejects. */
+    public void checkPlacementWith(Consumer<HostPlacement> check) {
+        placementCheck = check;
+    }
+
+    /** Throws unless the cluster can follow a placement. */
+    public void checkPlacement(HostPlacement wanted) {
+        placementCheck.accept(wanted);
     }
 
     /** Stores a shard's copy of a cluster parameter, given as {@code {name: value}}. */

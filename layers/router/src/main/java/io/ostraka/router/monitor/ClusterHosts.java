@@ -80,6 +80,9 @@ final class ClusterHosts {
         }
         if (!rows.isEmpty()) {
             reply.append("hosts", rows).append("replicaSets", list(listing, "replicaSets"));
+            if (listing.containsKey("placement")) {
+                reply.append("placement", listing.get("placement")).append("localities", list(listing, "localities"));
+            }
             if (sets.stream().anyMatch(set -> !set.hasMajorityWith(-1) && isOnHosts(set))) {
                 reply.append("survivesHostLoss", false);
             } else if (isCurrent()) {

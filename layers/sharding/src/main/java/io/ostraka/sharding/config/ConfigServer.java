@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.transaction.GlobalIndexWorker;
 import io.ostraka.core.bson.RawDocument;
@@ -273,6 +274,11 @@ public final class ConfigServer implements AutoCloseable {
         }
     }
 
+    /** Throws unless the cluster parameter {@code placement} may be set. */
+    public void checkPlacement(HostPlacement wanted) {
+        hosts.checkPlacement(wanted);
+    }
+
     /** Takes over: goes on with what another leader left, and starts the balancer. */
     public static ConfigServer start(Parts parts, TaskScope term) {
         ConfigServer server = new ConfigServer(parts, term);
@@ -339,6 +345,10 @@ public final class ConfigServer implements AutoCloseable {
     public BsonDocument statistics() {
         BsonDocument all = services.driver().copies().toBson();
         all.putAll(transitions.toBson());
+        BsonDocument localityLoss = hosts.localityLoss();
+        if (!localityLoss.isEmpty()) {
+            all.append("localityLoss", localityLoss);
+        }
         boolean isShard = services.catalog().shards().stream()
                 .anyMatch(shard -> shard.id().equals(ShardId.CONFIG));
         return all.append("configServerInShardCache", BsonBoolean.valueOf(isShard));

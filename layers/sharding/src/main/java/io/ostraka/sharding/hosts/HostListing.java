@@ -1,15 +1,19 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.hosts.HostsState.Host;
 import io.ostraka.sharding.hosts.ManagedSet.State;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeMap;
 import java.util.stream.Stream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -24,6 +28,7 @@ public final class HostListing {
     private final HostsState state;
     private final Map<String, String> rejections;
     private final HostLoads loads;
+    private final Localities localities;
     private final List<ManagedSet> sets;
     private final List<Document> problems = new ArrayList<>();
 
@@ -36,6 +41,7 @@ public final class HostListing {
                 .sorted(Comparator.comparing(ManagedSet::name))
                 .toList();
         loads = new HostLoads(state, sets);
+        localities = new Localities(state);
     }
 
     /** Returns the reply of {@code listHosts}. */
@@ -47,16 +53,85 @@ public final class HostListing {
         List<Document> described = sets.stream().map(this::describe).toList();
         reportMissingCopies();
         reportZonesWithoutHosts();
+        boolean settled = !sets.isEmpty() && sets.stream().allMatch(this::isSettled);
+        reportPlacement(settled);
         Document reply = new Document("hosts", hosts).append("replicaSets", hosts.isEmpty() ? List.of() : described);
         return hosts.isEmpty()
                 ? reply
                 : reply.append(
                                 "survivesHostLoss",
                                 !sets.isEmpty() && sets.stream().allMatch(this::survivesHostLoss))
-                        .append("settled", !sets.isEmpty() && sets.stream().allMatch(this::isSettled))
+                        .append("settled", settled)
+                        .append("placement", describePlacement())
+                        .append(
+                                "localities",
+                                LocalityLoss.of(state).stream()
+                                        .map(LocalityLoss::describe)
+                                        .toList())
                         .append("externalShards", externalShards())
                         .append("boundZones", List.copyOf(state.boundZones()))
                         .append("problems", problems);
+    }
+
+    private Document describePlacement() {
+        Document placement = new Document("voters", state.placement().voters())
+                .append("preferredLocality", state.placement().preferredLocality());
+        for (ManagedSet set : sets) {
+            String majority = localities.majority(set.members()).orElse("");
+            if (set.config() && !majority.isEmpty()) {
+                placement.append("majorityLocality", majority);
+            }
+        }
+        return placement;
+    }
+
+    /** Reports what no move can correct. Zones outrank localities, so the shards in a bound zone are not expected to comply. */
+    private void reportPlacement(boolean settled) {
+        HostPlacement placement = state.placement();
+        String preferred = placement.preferredLocality();
+        if (placement.hasPreferredLocality()
+                && state.hosts().stream()
+                        .noneMatch(host -> !host.isRemoved()
+                                && placement.prefers(host.row().locality()))) {
+            problem(
+                    "preferredLocalityWithoutHosts",
+                    "No host has the preferred locality " + preferred,
+                    "Start hosts with --locality " + preferred + ", or change the preference. The command clears it.",
+                    "db.adminCommand({setClusterParameter: {placement: {preferredLocality: \"\"}}})");
+            return;
+        }
+        Map<String, List<String>> majorities = new TreeMap<>();
+        for (ManagedSet set : sets) {
+            if (Collections.disjoint(set.zones(), state.boundZones())) {
+                localities
+                        .majority(set.members())
+                        .ifPresent(locality -> majorities
+                                .computeIfAbsent(locality, _ -> new ArrayList<>())
+                                .add(set.name()));
+            }
+        }
+        boolean outsidePreferred =
+                placement.hasPreferredLocality() && !Set.of(preferred).containsAll(majorities.keySet());
+        if (settled && (majorities.size() > 1 || outsidePreferred)) {
+            problem(
+                    "majorityMisplaced",
+                    outsidePreferred
+                            ? "Some majorities are outside the preferred locality " + preferred
+                            : "The majorities are in different localities",
+                    "The majorities by locality are " + majorities
+                            + ". The loss of any of these localities stops replica sets. Too few running hosts have room for members in "
+                            + (outsidePreferred ? preferred : "the locality of the config servers") + ".",
+                    ADD_HOST + " --locality NAME");
+        }
+    }
+
+    /** Returns the hosts that may take over a host's member of a replica set. */
+    private List<Host> replacements(ManagedSet set, HostRow host) {
+        String leaving = set.members().stream()
+                .filter(member -> state.isOn(member, host))
+                .findFirst()
+                .orElse(null);
+        return localities.replacements(set, loads.candidates(set), leaving);
     }
 
     private List<Document> externalShards() {
@@ -77,8 +152,8 @@ public final class HostListing {
         return set.state() == State.ACTIVE
                 && set.step() == null
                 && state.view(set)
-                        .filter(view ->
-                                view.caughtUp() == view.voters() && !new SetPlanner(state, loads, set, view).canGrow())
+                        .filter(view -> view.caughtUp() == view.voters()
+                                && new SetPlanner(state, loads, localities, set, view).isPlaced())
                         .isPresent();
     }
 
@@ -162,12 +237,13 @@ public final class HostListing {
     private void reportAway(HostRow host, List<ManagedSet> held) {
         String title = "Host " + host.address() + " is away";
         if (held.stream()
-                .anyMatch(set -> set.step() == null && loads.candidates(set).isEmpty())) {
+                .anyMatch(set -> set.step() == null && replacements(set, host).isEmpty())) {
             problem(
                     "hostAway",
                     title,
                     "Start it, or a replacement, because no other host can take all of its members. A replacement is"
-                            + " 'ostraka start' with an empty directory and a running host in --join.",
+                            + " 'ostraka start' with an empty directory and a running host in --join."
+                            + (host.locality().isEmpty() ? "" : " Give it --locality " + host.locality() + "."),
                     LIST);
             return;
         }
@@ -196,7 +272,8 @@ public final class HostListing {
                     title,
                     kept.reason() + " Delete " + kept.directory() + " once you no longer need it.",
                     LIST);
-        } else if (sets.stream().anyMatch(set -> set.name().equals(kept.set()) && lacksHosts(set))) {
+        } else if (sets.stream()
+                .anyMatch(set -> set.name().equals(kept.set()) && lacksHosts(set, HostPlacement.MIN_VOTERS))) {
             problem(
                     "keptData",
                     title,
@@ -281,24 +358,38 @@ public final class HostListing {
         }
     }
 
-    /** Whether a replica set has fewer than three voters, and cannot grow. */
-    private boolean lacksHosts(ManagedSet set) {
+    /** Whether a replica set has fewer voters than a given number, and cannot grow. */
+    private boolean lacksHosts(ManagedSet set, int voters) {
         return set.state() == State.ACTIVE
                 && set.step() == null
-                && set.members().size() < ManagedSet.VOTERS
+                && set.members().size() < voters
                 && state.view(set)
-                        .filter(view -> !new SetPlanner(state, loads, set, view).canGrow())
+                        .filter(view -> !new SetPlanner(state, loads, localities, set, view).canGrow())
                         .isPresent();
     }
 
     private void reportMissingCopies() {
-        List<String> names =
-                sets.stream().filter(this::lacksHosts).map(ManagedSet::name).toList();
+        List<String> names = sets.stream()
+                .filter(set -> lacksHosts(set, HostPlacement.MIN_VOTERS))
+                .map(ManagedSet::name)
+                .toList();
         if (!names.isEmpty()) {
             problem(
                     "tooFewCopies",
                     "Fewer than three copies of " + String.join(", ", names),
                     "The loss of a host can lose this data. A replica set gets three voters once three hosts, in its zones if it has any, can hold it.",
+                    ADD_HOST);
+        }
+        int voters = state.placement().voters();
+        List<String> incomplete = sets.stream()
+                .filter(set -> lacksHosts(set, voters) && !names.contains(set.name()))
+                .map(ManagedSet::name)
+                .toList();
+        if (!incomplete.isEmpty()) {
+            problem(
+                    "tooFewVoters",
+                    "Fewer than " + voters + " voters in " + String.join(", ", incomplete),
+                    "Each voter needs its own host, in the zones of the replica set if it has any. Add hosts, or lower voters in the cluster parameter placement.",
                     ADD_HOST);
         }
     }
@@ -324,6 +415,11 @@ public final class HostListing {
         if (loads.candidates(set).isEmpty()) {
             return Optional.of(set.name() + " needs another running host"
                     + (set.zones().isEmpty() ? "" : " in the zones " + set.zones()) + " with room for a member.");
+        }
+        if (replacements(set, host).isEmpty()) {
+            return Optional.of(
+                    set.name() + " needs another running host in the locality '" + host.locality()
+                            + "', so that no locality has three of its four voters. To give that up, set voters to 3 in the cluster parameter placement.");
         }
         return set.members().stream()
                 .filter(member -> !state.isOn(member, host)

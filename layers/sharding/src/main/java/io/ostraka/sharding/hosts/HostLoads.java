@@ -17,6 +17,9 @@ import org.jspecify.annotations.NullMarked;
  */
 @NullMarked
 final class HostLoads {
+    /** Hosts of the preferred locality that ask for no shard share the homes that no other host there can take. */
+    private static final double STANDBY_WEIGHT = 1.0 / 1024;
+
     private final HostsState state;
     private final Map<String, Integer> members = new HashMap<>();
     private final Map<String, Integer> homes = new HashMap<>();
@@ -107,13 +110,18 @@ final class HostLoads {
                 / Math.max(1, host.row().shards());
     }
 
-    /** Infinite for a host that asks for no shard. */
+    /** Infinite for a host that asks for no shard, unless its locality is preferred. */
     double costOfHome(Host host) {
-        return (2.0 * homes.getOrDefault(host.address(), 0) + 1) / host.row().shards();
+        return (2.0 * homes.getOrDefault(host.address(), 0) + 1) / weightOfHomes(host);
     }
 
     double savingOfHome(Host host) {
-        return (2.0 * homes.getOrDefault(host.address(), 0) - 1) / host.row().shards();
+        return (2.0 * homes.getOrDefault(host.address(), 0) - 1) / weightOfHomes(host);
+    }
+
+    private double weightOfHomes(Host host) {
+        HostRow row = host.row();
+        return row.shards() == 0 && state.placement().prefers(row.locality()) ? STANDBY_WEIGHT : row.shards();
     }
 
     boolean wantsHome(Host host) {

@@ -22,6 +22,7 @@ public final class HostPlanner {
     private final HostsState state;
     private final List<ManagedSet> sets;
     private final HostLoads loads;
+    private final Localities localities;
 
     private HostPlanner(HostsState state) {
         this.state = state;
@@ -30,6 +31,7 @@ public final class HostPlanner {
                 .thenComparingInt(
                         set -> state.view(set).map(PrimaryView::caughtUp).orElse(0)));
         loads = new HostLoads(state, sets);
+        localities = new Localities(state);
     }
 
     /** Returns the replica sets that must be stored. {@code formerNames} are those of the cluster from which this was restored. */
@@ -51,7 +53,7 @@ public final class HostPlanner {
         sets.replaceAll(set -> {
             Optional<ManagedSet> next = state.view(set)
                     .filter(_ -> set.isLive() && set.step() == null)
-                    .flatMap(view -> rule.apply(set, new SetPlanner(state, loads, set, view)));
+                    .flatMap(view -> rule.apply(set, new SetPlanner(state, loads, localities, set, view)));
             next.ifPresent(changed -> loads.replace(set, changed));
             return next.orElse(set);
         });
@@ -69,15 +71,16 @@ public final class HostPlanner {
         long unrecorded = state.shards().keySet().stream()
                 .filter(name -> !known.contains(name) && awaited.contains(name))
                 .count();
+        int voters = state.placement().voters();
         long missing = Math.min(
                         present.stream().mapToInt(host -> host.row().shards()).sum(),
-                        // Three copies of each shard and of the config servers must fit.
-                        Math.max(ManagedSet.VOTERS, present.size()) * HostRow.MAX_MEMBERS / ManagedSet.VOTERS - 1)
+                        // All copies of each shard and of the config servers must fit.
+                        Math.max(voters, present.size()) * HostRow.MAX_MEMBERS / voters - 1)
                 - sets.stream().filter(set -> set.isLive() && !set.config()).count()
                 - unrecorded;
         for (long i = 0; i < missing; i++) {
             present.stream()
-                    .filter(host -> loads.wantsHome(host) && loads.hasFreePort(host) && host.hasRoomFor(0))
+                    .filter(host -> lacksShard(host, present) && loads.hasFreePort(host) && host.hasRoomFor(0))
                     .min(Comparator.comparingDouble(loads::costOfHome))
                     .ifPresent(home -> {
                         ManagedSet set = new ManagedSet(
@@ -96,6 +99,29 @@ public final class HostPlanner {
                         loads.add(set);
                     });
         }
+    }
+
+    /**
+     * Whether a new shard may start on a host, and so in its zones. A preferred locality takes the homes of the other hosts, so
+     * the shards are then counted for all hosts with the same zones.
+     */
+    private boolean lacksShard(Host host, List<Host> present) {
+        if (!state.placement().hasPreferredLocality()) {
+            return loads.wantsHome(host);
+        }
+        Set<String> zones = Set.copyOf(host.row().zones());
+        int lacking = 0;
+        for (Host other : present) {
+            if (Set.copyOf(other.row().zones()).equals(zones)) {
+                lacking += other.row().shards();
+            }
+        }
+        for (ManagedSet set : sets) {
+            if (set.isLive() && !set.config() && Set.copyOf(set.zones()).equals(zones)) {
+                lacking--;
+            }
+        }
+        return lacking > 0 && host.row().shards() > 0;
     }
 
     private String unusedName(Set<String> formerNames) {

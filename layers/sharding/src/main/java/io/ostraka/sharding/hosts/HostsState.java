@@ -1,5 +1,6 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.zones.ZoneRule;
@@ -89,6 +90,7 @@ public final class HostsState {
     private final List<Shard> externalShards = new ArrayList<>();
     private final Map<String, List<String>> shards = new HashMap<>();
     private final long replaceAfterMillis;
+    private final HostPlacement placement;
 
     public HostsState(
             String cluster,
@@ -96,7 +98,9 @@ public final class HostsState {
             List<ManagedSet> sets,
             List<Shard> allShards,
             Set<String> boundZones,
-            long replaceAfterMillis) {
+            long replaceAfterMillis,
+            HostPlacement placement) {
+        this.placement = placement;
         this.cluster = cluster;
         this.sets = List.copyOf(sets);
         this.allShards = List.copyOf(allShards);
@@ -186,6 +190,10 @@ public final class HostsState {
                 .filter(host -> !host.isRemoved() && host.row().zones().contains(zone))
                 .map(Host::address)
                 .toList();
+    }
+
+    HostPlacement placement() {
+        return placement;
     }
 
     long replaceAfterMillis() {

@@ -33,7 +33,6 @@ public record ManagedSet(
         @Nullable Step step,
         @Nullable String avoid) {
     public static final String COLLECTION = "replicaSets";
-    public static final int VOTERS = 3;
 
     /** The life of a replica set. It holds users' data only once it is active. */
     public enum State {
@@ -101,6 +100,11 @@ public record ManagedSet(
 
     public boolean isLive() {
         return state != State.RETIRED;
+    }
+
+    /** Whether steps choose a preferred primary. The config servers get their first one from a preferred locality. */
+    boolean hasPreferredPrimary() {
+        return !config || home != null;
     }
 
     Optional<String> joining() {

@@ -1,11 +1,17 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.hosts.HostsState.Host;
+import io.ostraka.sharding.hosts.Localities.Cost;
 import io.ostraka.sharding.hosts.ManagedSet.Reason;
+import java.util.ArrayList;
+import java.util.Collections;
 import java.util.Comparator;
+import java.util.HashMap;
 import java.util.List;
+import java.util.Map;
 import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
@@ -16,6 +22,8 @@ import org.jspecify.annotations.NullMarked;
 final class SetPlanner {
     private final HostsState state;
     private final HostLoads loads;
+    private final Localities localities;
+    private final int voters;
     private final ManagedSet set;
     private final PrimaryView view;
 
@@ -24,9 +32,11 @@ final class SetPlanner {
 
     private final List<Host> candidates;
 
-    SetPlanner(HostsState state, HostLoads loads, ManagedSet set, PrimaryView view) {
+    SetPlanner(HostsState state, HostLoads loads, Localities localities, ManagedSet set, PrimaryView view) {
         this.state = state;
         this.loads = loads;
+        this.localities = localities;
+        voters = state.placement().voters();
         this.set = set;
         this.view = view;
         members = set.members().stream()
@@ -41,7 +51,7 @@ final class SetPlanner {
 
     /** Whether a host could take a member, and the replica set could then reach three voters. Two are no safer than one. */
     boolean canGrow() {
-        return members.size() < ManagedSet.VOTERS
+        return members.size() < voters
                 && !candidates.isEmpty()
                 && (members.size() > 1
                         || candidates.size()
@@ -49,7 +59,7 @@ final class SetPlanner {
                                                 .filter(member ->
                                                         misplaced(member).isEmpty())
                                                 .count()
-                                >= ManagedSet.VOTERS);
+                                >= HostPlacement.MIN_VOTERS);
     }
 
     /** Returns a step that restores the number of working copies. */
@@ -58,7 +68,7 @@ final class SetPlanner {
                 .filter(member -> !view.isCaughtUp(member))
                 .filter(member -> !host(member).isActive() || (!massOutage && state.isOverdue(set, member)))
                 .findFirst();
-        if (members.size() > ManagedSet.VOTERS) {
+        if (members.size() > voters) {
             return lost.or(this::surplus).map(member -> step(Reason.SURPLUS, Optional.empty(), Optional.of(member)));
         }
         if (lost.isPresent()) {
@@ -69,9 +79,9 @@ final class SetPlanner {
 
     private Optional<String> surplus() {
         return members.stream()
-                .filter(member -> view.caughtUpWithout(member) >= ManagedSet.VOTERS)
+                .filter(member -> view.caughtUpWithout(member) >= voters)
                 .max(Comparator.comparing((String member) -> misplaced(member).isPresent())
-                        .thenComparingLong(member -> localities(Optional.empty(), Optional.of(member)))
+                        .thenComparing(member -> localities.cost(members, null, member), Comparator.reverseOrder())
                         .thenComparing(member -> !isHome(member))
                         .thenComparingDouble(member -> loads.savingOfMember(host(member))));
     }
@@ -91,45 +101,40 @@ final class SetPlanner {
     }
 
     private boolean isHealthy() {
-        return members.size() <= ManagedSet.VOTERS && members.stream().allMatch(view::isCaughtUp);
+        return members.size() <= voters && members.stream().allMatch(view::isCaughtUp);
     }
 
-    /** Uses the least loaded of the hosts that give the most localities, and waits if all of those are receiving a copy. */
+    /** Uses the least loaded of the hosts that give the best layout, and waits if all of those are receiving a copy. */
     private Optional<ManagedSet> place(Reason reason, Optional<String> leaving) {
-        List<Host> trusted = candidates.stream()
+        String member = leaving.orElse(null);
+        List<Host> allowed = localities.replacements(set, candidates, member);
+        List<Host> trusted = allowed.stream()
                 .filter(host -> !host.address().equals(set.avoid()))
                 .toList();
-        List<Host> hosts = trusted.isEmpty() ? candidates : trusted;
-        long most = hosts.stream()
-                .mapToLong(host -> localities(Optional.of(host), leaving))
-                .max()
-                .orElse(0);
+        List<Host> hosts = trusted.isEmpty() ? allowed : trusted;
+        if (hosts.isEmpty()) {
+            return Optional.empty();
+        }
+        Cost best = Collections.min(hosts.stream()
+                .map(host -> localities.cost(members, host, member))
+                .toList());
         return hosts.stream()
-                .filter(host -> localities(Optional.of(host), leaving) == most && !loads.isReceiving(host))
+                .filter(host -> localities.cost(members, host, member).equals(best) && !loads.isReceiving(host))
                 .min(Comparator.comparingDouble(loads::costOfMember))
                 .map(host -> step(reason, Optional.of(host), leaving));
     }
 
-    /** Returns a step that improves, in this order, the spread over localities, of primaries, or of members. */
+    /** Returns a step that improves, in this order, the layout over localities, the spread of primaries, or that of members. */
     Optional<ManagedSet> improve() {
-        if (!isHealthy()
-                || canGrow()
-                || members.stream().anyMatch(member -> misplaced(member).isPresent())) {
+        if (!mayImprove()) {
             return Optional.empty();
         }
-        long now = localities(Optional.empty(), Optional.empty());
-        List<Move> moves = candidates.stream()
-                .filter(host -> !loads.isReceiving(host) && !host.address().equals(set.avoid()))
-                .flatMap(host -> members.stream()
-                        .map(member -> new Move(
-                                host,
-                                member,
-                                localities(Optional.of(host), Optional.of(member)),
-                                loads.savingOfMember(host(member)) - loads.costOfMember(host))))
-                .filter(move -> move.localities() >= now)
+        List<Move> moves = moves().stream()
+                .filter(move -> !loads.isReceiving(move.target()))
                 .sorted(Comparator.comparingDouble(Move::saving).reversed())
                 .toList();
-        return first(Reason.LOCALITY, moves, move -> move.localities() > now && !isHome(move.member()))
+        return first(Reason.LOCALITY, moves, Move::improvesLayout)
+                .or(() -> memberForPreferredHome().map(this::homeStep))
                 .or(() -> set.config() ? Optional.empty() : rehome(moves))
                 .or(() -> first(
                         Reason.BALANCE,
@@ -137,7 +142,42 @@ final class SetPlanner {
                         move -> !set.config() && move.saving() > 1e-9 && !isHome(move.member())));
     }
 
-    private record Move(Host target, String member, long localities, double saving) {}
+    private boolean mayImprove() {
+        return isHealthy()
+                && !canGrow()
+                && members.stream().allMatch(member -> misplaced(member).isEmpty());
+    }
+
+    /** Whether the number of voters, their layout and the home follow the placement as far as the running hosts allow. */
+    boolean isPlaced() {
+        if (canGrow() || members.size() > voters) {
+            return false;
+        }
+        return !mayImprove()
+                || (memberForPreferredHome().isEmpty() && moves().stream().noneMatch(Move::improvesLayout));
+    }
+
+    private record Move(Host target, String member, boolean improvesLayout, double saving) {}
+
+    /** Returns the moves that leave the layout at least as good. */
+    private List<Move> moves() {
+        Cost now = localities.cost(members, null, null);
+        List<Move> moves = new ArrayList<>();
+        for (String member : members) {
+            // All hosts of a locality give the same layout.
+            Map<String, Integer> changes = new HashMap<>();
+            for (Host host : candidates) {
+                int change = changes.computeIfAbsent(
+                        host.row().locality(),
+                        _ -> localities.cost(members, host, member).compareTo(now));
+                if (change <= 0 && !host.address().equals(set.avoid())) {
+                    double saving = loads.savingOfMember(host(member)) - loads.costOfMember(host);
+                    moves.add(new Move(host, member, change < 0 && !isHome(member), saving));
+                }
+            }
+        }
+        return moves;
+    }
 
     private Optional<ManagedSet> first(Reason reason, List<Move> moves, Predicate<Move> wanted) {
         return moves.stream()
@@ -146,17 +186,37 @@ final class SetPlanner {
                 .map(move -> step(reason, Optional.of(move.target()), Optional.of(move.member())));
     }
 
+    private boolean isHomePreferred() {
+        return members.stream().anyMatch(member -> isHome(member) && isPreferred(host(member)));
+    }
+
+    /** Returns a member in the preferred locality, if the home is not there yet. */
+    private Optional<String> memberForPreferredHome() {
+        if (isHomePreferred()) {
+            return Optional.empty();
+        }
+        return members.stream()
+                .filter(member -> isPreferred(host(member)) && host(member).isUp())
+                .min(Comparator.comparingDouble(member -> loads.costOfHome(host(member))));
+    }
+
+    private ManagedSet homeStep(String member) {
+        return set.withStep(Reason.HOME, new MemberChange(null, member, null, minVoters()));
+    }
+
     private Optional<ManagedSet> rehome(List<Move> moves) {
         double saving = members.stream()
                 .filter(this::isHome)
                 .findFirst()
                 .map(member -> loads.savingOfHome(host(member)))
                 .orElse(Double.POSITIVE_INFINITY);
-        Predicate<Host> better = host -> host.isUp() && loads.costOfHome(host) < saving - 1e-9;
+        boolean staysPreferred = isHomePreferred();
+        Predicate<Host> better =
+                host -> host.isUp() && (!staysPreferred || isPreferred(host)) && loads.costOfHome(host) < saving - 1e-9;
         return members.stream()
                 .filter(member -> !isHome(member) && better.test(host(member)))
                 .min(Comparator.comparingDouble(member -> loads.costOfHome(host(member))))
-                .map(member -> set.withStep(Reason.HOME, new MemberChange(null, member, null, minVoters())))
+                .map(this::homeStep)
                 .or(() -> moves.stream()
                         .filter(move -> better.test(move.target()))
                         .min(Comparator.comparingDouble(move -> loads.costOfHome(move.target())))
@@ -170,8 +230,10 @@ final class SetPlanner {
     private ManagedSet step(Reason reason, Optional<Host> target, Optional<String> leaving) {
         Optional<String> added = target.map(loads::freeAddress);
         String preferred = Stream.concat(added.stream(), members.stream())
-                .filter(member -> !set.config() && !leaving.equals(Optional.of(member)))
-                .min(Comparator.comparing((String member) -> !isHome(member))
+                .filter(member -> set.hasPreferredPrimary() && !leaving.equals(Optional.of(member)))
+                .min(Comparator.comparing((String member) ->
+                                !isPreferred(host(member)) || misplaced(member).isPresent())
+                        .thenComparing(member -> !isHome(member))
                         .thenComparing(member -> misplaced(member).isPresent())
                         .thenComparingDouble(member -> loads.costOfHome(host(member))))
                 .orElse(null);
@@ -179,21 +241,14 @@ final class SetPlanner {
     }
 
     private int minVoters() {
-        return Math.min(ManagedSet.VOTERS, view.members().size());
+        return Math.min(voters, view.members().size());
     }
 
     private boolean isHome(String member) {
         return host(member).address().equals(set.home());
     }
 
-    private long localities(Optional<Host> added, Optional<String> leaving) {
-        return Stream.concat(
-                        added.stream(),
-                        members.stream()
-                                .filter(member -> !leaving.equals(Optional.of(member)))
-                                .map(this::host))
-                .map(host -> host.row().locality())
-                .distinct()
-                .count();
+    private boolean isPreferred(Host host) {
+        return state.placement().prefers(host.row().locality());
     }
 }

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.sharding.hosts.ManagedSet.Reason;
@@ -7,6 +8,7 @@ import io.ostraka.sharding.hosts.ManagedSet.State;
 import java.util.Comparator;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Optional;
 import java.util.TreeMap;
 import org.jspecify.annotations.NullMarked;
@@ -123,7 +125,7 @@ record StepProgress(HostsState state) {
             boolean outranked = step.reason().compareTo(Reason.LOCALITY) >= 0
                     && set.members().stream().anyMatch(member -> !member.equals(added) && state.isOverdue(set, member));
             if (failed || needless || unsuitable || outranked) {
-                return set.withStep(Reason.CANCELLED, removal(set, added, change))
+                return set.withStep(Reason.CANCELLED, removal(set, added, change.minVoters()))
                         .avoiding(
                                 failed
                                         ? state.hostOf(added)
@@ -133,29 +135,41 @@ record StepProgress(HostsState state) {
             }
             return set;
         }
-        // A removal that waits for a lost member would wait forever, so that one goes instead.
         return change.next(primary.view()) != MemberChange.Action.AWAIT_OTHERS || state.isMassOutage()
                 ? set
-                : set.members().stream()
-                        .filter(member -> state.hostOf(member).isPresent()
-                                && !primary.view().isCaughtUp(member))
-                        .filter(member -> state.isOverdue(set, member)
-                                || !state.hostOf(member).orElseThrow().isActive())
-                        .findFirst()
-                        .map(lost -> set.withStep(Reason.SURPLUS, removal(set, lost, change)))
-                        .orElse(set);
+                : endWait(set, change, primary.view());
+    }
+
+    /** A removal that waits for a lost member would wait forever, so that one goes instead. */
+    private ManagedSet endWait(ManagedSet set, MemberChange change, PrimaryView view) {
+        for (String member : set.members()) {
+            HostsState.Host host = state.hostOf(member).orElse(null);
+            if (host == null || view.isCaughtUp(member) || (host.isActive() && !state.isOverdue(set, member))) {
+                continue;
+            }
+            String leaving = Objects.requireNonNull(change.remove());
+            if (!new Localities(state)
+                    .endsEvenSplit(set, set.planned(), state.hostOf(leaving).orElse(null), member)) {
+                return set.withStep(Reason.SURPLUS, removal(set, member, change.minVoters()));
+            }
+            // The lost member must be replaced in its own locality, so the removal continues with one voter down.
+            if (change.minVoters() > HostPlacement.MIN_VOTERS) {
+                return set.withStep(Reason.SURPLUS, removal(set, leaving, HostPlacement.MIN_VOTERS));
+            }
+        }
+        return set;
     }
 
     /** The step that this replaces may have moved the higher priority to the member that now goes. */
-    private MemberChange removal(ManagedSet set, String member, MemberChange replaced) {
+    private MemberChange removal(ManagedSet set, String member, int minVoters) {
         String preferred = set.members().stream()
-                .filter(other -> !set.config()
+                .filter(other -> set.hasPreferredPrimary()
                         && !other.equals(member)
                         && state.hostOf(other).isPresent())
                 .min(Comparator.comparing(
                         other -> !state.hostOf(other).orElseThrow().address().equals(set.home())))
                 .orElse(null);
-        return new MemberChange(null, preferred, member, replaced.minVoters());
+        return new MemberChange(null, preferred, member, minVoters);
     }
 
     /** A new member gets time to start, however soon an operator wants lost ones replaced. */

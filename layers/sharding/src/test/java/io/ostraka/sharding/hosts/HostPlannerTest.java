@@ -2,6 +2,8 @@ package io.ostraka.sharding.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.command.admin.HostPlacement;
+import io.ostraka.sharding.hosts.LocalityLoss.Outcome;
 import io.ostraka.sharding.hosts.SimulatedHosts.Machine;
 import java.util.ArrayList;
 import java.util.HashMap;
@@ -10,12 +12,16 @@ import java.util.List;
 import java.util.Map;
 import java.util.Random;
 import java.util.Set;
+import java.util.stream.Collectors;
 import java.util.stream.IntStream;
+import java.util.stream.LongStream;
 import org.bson.Document;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.params.ParameterizedTest;
 import org.junit.jupiter.params.provider.CsvSource;
+import org.junit.jupiter.params.provider.MethodSource;
+import org.junit.jupiter.params.provider.ValueSource;
 
 class HostPlannerTest {
     private static final int REPLACEMENT = SimulatedHosts.REPLACE_AFTER_TICKS;
@@ -385,5 +391,269 @@ class HostPlannerTest {
         assertThat(listed().getList("hosts", Document.class).getLast().getList("formerMembers", String.class))
                 .isNotEmpty()
                 .hasSameSizeAs(held);
+    }
+
+    /** Starts hosts in the localities that the letters name, all at once. */
+    private List<Machine> startIn(String localities) {
+        List<Machine> added = new ArrayList<>();
+        for (char locality : localities.toCharArray()) {
+            added.add(cluster.add(String.valueOf(locality), List.of(), 1));
+        }
+        cluster.settle();
+        return added;
+    }
+
+    private void place(int voters, String preferredLocality) {
+        cluster.placement = new HostPlacement(voters, preferredLocality);
+        cluster.settle();
+    }
+
+    private List<ManagedSet> activeSets() {
+        return cluster.sets.values().stream()
+                .filter(set -> set.state() == ManagedSet.State.ACTIVE)
+                .toList();
+    }
+
+    private String locality(String member) {
+        return cluster.machineOf(member).row.locality();
+    }
+
+    /** Returns the sorted localities of a replica set's voters, such as "aab". */
+    private String layout(String set) {
+        return cluster.voters(set).stream().map(this::locality).sorted().collect(Collectors.joining());
+    }
+
+    private Set<String> layouts() {
+        return activeSets().stream().map(set -> layout(set.name())).collect(Collectors.toSet());
+    }
+
+    private Set<String> localitiesOfPrimaries() {
+        return activeSets().stream()
+                .map(set -> locality(cluster.primary(set.name()).orElseThrow()))
+                .collect(Collectors.toSet());
+    }
+
+    private String outcomes() {
+        return listed().getList("localities", Document.class).stream()
+                .map(locality -> locality.getString("ifLost"))
+                .collect(Collectors.joining(" "));
+    }
+
+    /** Finds the outcome from the model's Raft groups, by trying every majority that could have acknowledged a write. */
+    private Outcome actualOutcome(String lost) {
+        Outcome outcome = Outcome.CONTINUES;
+        for (ManagedSet set : activeSets()) {
+            List<String> voters = cluster.voters(set.name());
+            int survivors = 0;
+            for (String member : cluster.working(set.name())) {
+                survivors |= locality(member).equals(lost) ? 0 : 1 << voters.indexOf(member);
+            }
+            for (int quorum = 0; quorum < 1 << voters.size(); quorum++) {
+                if (2 * Integer.bitCount(quorum) > voters.size() && (quorum & survivors) == 0) {
+                    return Outcome.MAY_LOSE_WRITES;
+                }
+            }
+            if (2 * Integer.bitCount(survivors) <= voters.size()) {
+                outcome = Outcome.NEEDS_RECOVERY;
+            }
+        }
+        return outcome;
+    }
+
+    private void checkThatNoOutcomeIsReportedTooWell() {
+        for (LocalityLoss loss : LocalityLoss.of(cluster.state())) {
+            assertThat(loss.outcome())
+                    .as("%s of %s", loss, cluster.sets)
+                    .isGreaterThanOrEqualTo(actualOutcome(loss.locality()));
+        }
+    }
+
+    @ParameterizedTest(name = "hosts in {0}, {1} voters, preferring \"{2}\"")
+    @CsvSource({
+        "abcabc, 3, '', abc, continues continues continues",
+        "abcabc, 3, b, abc, continues continues continues",
+        "abcab, 5, c, aabbc, continues continues continues",
+        "abcabc, 4, b, abbc, continues needsRecovery continues",
+        "abab, 3, a, aab, mayLoseWrites continues",
+        "ababab, 3, b, abb, continues mayLoseWrites",
+        "ababab, 4, '', aabb, needsRecovery needsRecovery",
+        "aaaabb, 4, b, aabb, needsRecovery needsRecovery",
+        "ababab, 5, b, aabbb, continues mayLoseWrites"
+    })
+    void eachLayoutHasItsDocumentedOutcomes(
+            String hosts, int voters, String preferred, String layout, String outcomes) {
+        startIn(hosts);
+        cluster.invariant = this::checkThatNoOutcomeIsReportedTooWell;
+        place(voters, preferred);
+
+        assertThat(layouts()).containsExactly(layout);
+        assertThat(outcomes()).isEqualTo(outcomes);
+        assertThat(LocalityLoss.of(cluster.state())).allMatch(loss -> loss.outcome() == actualOutcome(loss.locality()));
+        assertThat(problems()).isEmpty();
+        assertThat(listed()).containsEntry("settled", true);
+        if (!preferred.isEmpty()) {
+            assertThat(localitiesOfPrimaries()).containsExactly(preferred);
+        }
+    }
+
+    @ParameterizedTest
+    @CsvSource({"aab, bbb, aab, a", "bba, aaa, abb, b"})
+    void majoritiesStayInOneLocalityWithoutAPreference(String first, String later, String layout, String majority) {
+        startIn(first);
+        startIn(later);
+        assertThat(layouts()).containsExactly(layout);
+        assertThat(listed().get("placement", Document.class)).containsEntry("majorityLocality", majority);
+    }
+
+    @Test
+    void aSwitchoverSpreadsThePrimariesOverHostsThatAskForNoShard() {
+        startIn("aaaa");
+        List<Machine> standby = List.of(cluster.add("b", List.of(), 0), cluster.add("b", List.of(), 0));
+        place(3, "a");
+        cluster.placement = new HostPlacement(3, "b");
+        assertThat(listed()).containsEntry("settled", false);
+
+        cluster.settle();
+        assertThat(layouts()).containsExactly("abb");
+        assertThat(cluster.shards.keySet())
+                .map(set -> cluster.machineOf(cluster.primary(set).orElseThrow()))
+                .containsExactlyInAnyOrder(standby.get(0), standby.get(0), standby.get(1), standby.get(1));
+
+        int steps = cluster.steps();
+        place(3, "");
+        assertThat(layouts()).containsExactly("abb");
+        assertThat(cluster.steps()).as("the primaries return to their hosts").isGreaterThan(steps);
+    }
+
+    @Test
+    void aMoveReportsTheWeakerOutcomeFromItsStart() {
+        startIn("aaabb");
+        place(4, "");
+        Machine leaving = cluster.machineOf(cluster.voters("config").getFirst());
+        leaving.row = leaving.row.with(HostRow.State.DRAINING);
+        cluster.run(1);
+        assertThat(layouts()).containsExactly("aabb");
+        assertThat(outcomes()).isEqualTo("mayLoseWrites needsRecovery");
+
+        cluster.settle();
+        assertThat(outcomes()).isEqualTo("needsRecovery needsRecovery");
+    }
+
+    @Test
+    void anEvenSplitIsRepairedOnlyInTheSameLocality() {
+        Machine lost = startIn("aaabb").getLast();
+        place(4, "a");
+        lost.running = false;
+        cluster.settle();
+        assertThat(layouts()).containsExactly("aabb");
+        assertThat(outcomes()).isEqualTo("mayLoseWrites needsRecovery");
+        assertThat(command("hostAway")).doesNotContain("removeHost");
+
+        lost.row = lost.row.with(HostRow.State.DRAINING);
+        cluster.settle();
+        assertThat(new HostListing(cluster.state(), Map.of()).blockers(lost.row))
+                .isNotEmpty()
+                .allMatch(blocker -> blocker.contains("in the locality 'b'"));
+
+        startIn("b");
+        assertThat(voters()).containsExactly(4);
+        assertThat(layouts()).containsExactly("aabb");
+        assertThat(lost.row.state()).isEqualTo(HostRow.State.REMOVED);
+    }
+
+    @Test
+    void anEvenSplitSurvivesAFailureDuringAMove() {
+        Machine lost = startIn("aaabb").getLast();
+        place(4, "");
+        Machine leaving = cluster.machineOf(cluster.voters("config").getFirst());
+        leaving.row = leaving.row.with(HostRow.State.DRAINING);
+        cluster.run(1);
+        lost.running = false;
+        cluster.settle();
+        assertThat(layouts()).containsExactly("aabb");
+    }
+
+    @Test
+    void zonesOutrankThePreferredLocality() {
+        startIn("aabb");
+        place(3, "a");
+        cluster.add("c", List.of("eu"), 1);
+        cluster.add("c", List.of("eu"), 0);
+        cluster.add("c", List.of("eu"), 0);
+        cluster.settle();
+
+        assertThat(layout("shard4")).isEqualTo("ccc");
+        assertThat(problems()).isEmpty();
+        assertThat(listed().getList("localities", Document.class).getLast())
+                .containsEntry("ifLost", "mayLoseWrites")
+                .containsEntry("withoutSurvivor", List.of("shard4"));
+    }
+
+    @Test
+    void aPlacementThatTheHostsCannotFollowIsAProblem() {
+        startIn("abb");
+        place(3, "a");
+        assertThat(problems()).containsExactly("majorityMisplaced");
+        place(5, "b");
+        assertThat(problems()).containsExactly("tooFewVoters");
+        place(3, "gone");
+        assertThat(problems()).containsExactly("preferredLocalityWithoutHosts");
+    }
+
+    @Test
+    void hostsWithoutLocalitiesReportNoOutcome() {
+        start(3);
+        assertThat(outcomes()).isEmpty();
+    }
+
+    @ParameterizedTest(name = "seed {0}")
+    @ValueSource(longs = {1, 2})
+    void placementSettlesAfterFaultsAndChangesOfTheParameter(long seed) {
+        Random random = new Random(seed);
+        String names = "abcd".substring(0, 2 + random.nextInt(3));
+        List<Machine> machines = new ArrayList<>(startIn(names.repeat(3)));
+        for (int event = 0; event < 30; event++) {
+            String locality = String.valueOf(names.charAt(random.nextInt(names.length())));
+            switch (random.nextInt(8)) {
+                case 0, 1, 2 ->
+                    cluster.placement = new HostPlacement(3 + random.nextInt(3), random.nextBoolean() ? locality : "");
+                case 3 -> machines.add(cluster.add(locality, List.of(), random.nextInt(2)));
+                case 4, 5 -> machines.get(random.nextInt(machines.size())).running = false;
+                default -> heal(machines, Set.of());
+            }
+            cluster.run(random.nextInt(2 * REPLACEMENT));
+        }
+        heal(machines, Set.of());
+        cluster.settle();
+
+        int voters = cluster.placement.voters();
+        assertThat(voters()).containsExactly(voters);
+        assertThat(problems()).isEmpty();
+        assertThat(listed()).containsEntry("settled", true);
+        for (String layout : layouts()) {
+            for (char locality : names.toCharArray()) {
+                assertThat(layout.chars().filter(each -> each == locality).count())
+                        .as("members of %s in %s", layout, locality)
+                        .isBetween((long) voters / names.length(), (long) Math.ceilDiv(voters, names.length()));
+            }
+        }
+        assertThat(LocalityLoss.of(cluster.state()))
+                .allMatch(loss -> loss.outcome() == actualOutcome(loss.locality()))
+                .filteredOn(loss -> loss.outcome() == Outcome.MAY_LOSE_WRITES)
+                .hasSize(names.length() == 2 && voters != 4 ? 1 : 0);
+        if (cluster.placement.hasPreferredLocality()) {
+            assertThat(localitiesOfPrimaries()).containsExactly(cluster.placement.preferredLocality());
+        }
+    }
+
+    @Tag("long")
+    @ParameterizedTest(name = "seed {0}")
+    @MethodSource("manySeeds")
+    void placementSettlesForManySeeds(long seed) {
+        placementSettlesAfterFaultsAndChangesOfTheParameter(seed);
+    }
+
+    static LongStream manySeeds() {
+        return new Random(0).longs(20);
     }
 }

@@ -2,6 +2,7 @@ package io.ostraka.sharding.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.core.bson.Records;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.MemberState;
@@ -79,6 +80,11 @@ final class SimulatedHosts {
     final Map<String, List<String>> shards = new TreeMap<>();
     final List<HostsState.Shard> unplacedShards = new ArrayList<>();
     final Set<String> boundZones = new TreeSet<>();
+    HostPlacement placement = HostPlacement.DEFAULT;
+
+    /** Runs after each tick, to check what must hold throughout. */
+    Runnable invariant = () -> {};
+
     private final Map<String, Group> groups = new TreeMap<>();
     private final Map<String, Integer> caughtUpAtStep = new HashMap<>();
     private int now;
@@ -130,6 +136,10 @@ final class SimulatedHosts {
                 .toList();
     }
 
+    List<String> voters(String set) {
+        return List.copyOf(groups.getOrDefault(set, new Group()).voters);
+    }
+
     Optional<String> primary(String set) {
         List<String> working = working(set);
         return Optional.ofNullable(groups.get(set))
@@ -166,6 +176,7 @@ final class SimulatedHosts {
     void run(int ticks) {
         for (int i = 0; i < ticks; i++) {
             tick();
+            invariant.run();
         }
     }
 
@@ -175,7 +186,7 @@ final class SimulatedHosts {
         for (int ticks = 0; quiet < 2 * REPLACE_AFTER_TICKS; ticks++) {
             assertThat(ticks).as("ticks without settling").isLessThan(2_000);
             Map<String, ManagedSet> before = Map.copyOf(sets);
-            tick();
+            run(1);
             quiet = before.equals(sets) ? quiet + 1 : 0;
         }
     }
@@ -277,7 +288,13 @@ final class SimulatedHosts {
         List<HostsState.Shard> listed = new ArrayList<>(unplacedShards);
         shards.forEach((name, zones) -> listed.add(new HostsState.Shard(name, name, zones, List.of(), true, false)));
         return new HostsState(
-                CLUSTER, hosts, List.copyOf(sets.values()), listed, boundZones, REPLACE_AFTER_TICKS * TICK_MILLIS);
+                CLUSTER,
+                hosts,
+                List.copyOf(sets.values()),
+                listed,
+                boundZones,
+                REPLACE_AFTER_TICKS * TICK_MILLIS,
+                placement);
     }
 
     private void obey(Machine machine, HostOrders.Order order, HostsState state) {

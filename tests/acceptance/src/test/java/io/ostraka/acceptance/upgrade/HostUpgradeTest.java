@@ -88,6 +88,8 @@ class HostUpgradeTest {
         upgrade(2);
         history.addDatabase(admin.client(), "later");
         awaitDataFormat(PREVIOUS.format());
+        assertThat(admin.refusal("{setClusterParameter: {placement: {voters: 4}}}"))
+                .isEqualTo(ErrorCode.ILLEGAL_OPERATION.number());
 
         // The previous release opens the files of a host that was killed, too.
         hosts.kill(2);

@@ -2,6 +2,7 @@ package io.ostraka.node.command.maintenance;
 
 import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.command.admin.QuerySettings;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
@@ -77,6 +78,9 @@ public final class ClusterSettingsCommands {
         if (name.equals(ClusterParameters.DIRECT_SHARD_ACCESS) && !inCluster) {
             throw ErrorCode.ILLEGAL_OPERATION.because(
                     "Cluster parameter %s applies only to a sharded cluster. Set it through a router.", name);
+        }
+        if (name.equals(HostPlacement.NAME)) {
+            rules.checkPlacement(HostPlacement.DEFAULT.with(parameter.getDocument(name)));
         }
         boolean retains = name.equals(ClusterParameters.DELETED_DATA_RETENTION)
                 || name.equals(ClusterParameters.SNAPSHOT_HISTORY);

@@ -16,6 +16,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
 import java.util.concurrent.atomic.AtomicLong;
@@ -100,6 +101,15 @@ final class HostRegistry {
         return hosts;
     }
 
+    /** Reads the localities of the stored hosts. It needs no {@link #load}. */
+    Set<String> storedLocalities() {
+        return stored(HostRow.COLLECTION, HostRow.class)
+                .filter(host -> host.cluster().equals(cluster) && host.state() != HostRow.State.REMOVED)
+                .map(HostRow::locality)
+                .filter(locality -> !locality.isEmpty())
+                .collect(Collectors.toCollection(TreeSet::new));
+    }
+
     Optional<HostRow> host(String address) {
         return hosts.stream().filter(host -> host.address().equals(address)).findFirst();
     }
@@ -174,7 +184,13 @@ final class HostRegistry {
                         isTakenOver(shard)))
                 .toList();
         return new HostsState(
-                cluster, all, sets, shards, boundZones, services.settings().hostReplacementSeconds() * 1_000);
+                cluster,
+                all,
+                sets,
+                shards,
+                boundZones,
+                services.settings().hostReplacementSeconds() * 1_000,
+                services.settings().placement());
     }
 
     /** Whether an operator has rejoined a placed shard from a copy elsewhere. It is then left alone, as if it was added by hand. */

@@ -1,5 +1,6 @@
 package io.ostraka.sharding.config.hosts;
 
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
@@ -24,6 +25,7 @@ import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostRow.State;
 import io.ostraka.sharding.hosts.HostsState;
+import io.ostraka.sharding.hosts.LocalityLoss;
 import io.ostraka.sharding.hosts.ManagedSet;
 import io.ostraka.wire.transport.HostAddresses;
 import java.time.Duration;
@@ -43,6 +45,7 @@ import org.bson.BsonString;
 import org.bson.Document;
 import org.bson.types.ObjectId;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -65,6 +68,9 @@ public final class HostService {
     private final HostRegistry registry;
     private final Map<String, String> rejections = new ConcurrentHashMap<>();
     private final Set<String> adding = ConcurrentHashMap.newKeySet();
+
+    /** The state of the planner's last round, so that {@code serverStatus} need not read the catalog. */
+    private volatile @Nullable HostsState planned;
 
     /** {@code cluster} is the ID that this config server's own host has stored. A {@code mongod} has none, and places nothing. */
     public HostService(
@@ -106,6 +112,7 @@ public final class HostService {
     }
 
     private List<CatalogStore.Change> plan(HostsState state) {
+        planned = state;
         List<CatalogStore.Change> changes = new ArrayList<>();
         for (ManagedSet set : HostPlanner.plan(state, registry.formerNames())) {
             changes.add(new CatalogStore.Change.Put(ManagedSet.COLLECTION, Records.encode(set)));
@@ -153,6 +160,35 @@ public final class HostService {
         // The pause spaces the retries, and lets the planner see a new shard.
         operation.sleep(INTERVAL);
         adding.remove(set.name());
+    }
+
+    /** Throws unless the cluster parameter {@code placement} may be set. A secondary can check that too. */
+    public void checkPlacement(HostPlacement wanted) {
+        if (!onHost) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "Cluster parameter %s applies only to a cluster of hosts, but 'ostraka start' does not run this config server.",
+                    HostPlacement.NAME);
+        }
+        DataFormat.HOST_PLACEMENT.require(
+                "Cluster parameter " + HostPlacement.NAME, services.store().formatVersion());
+        Set<String> localities = registry.storedLocalities();
+        if (wanted.hasPreferredLocality() && !localities.contains(wanted.preferredLocality())) {
+            throw ErrorCode.BAD_VALUE.because(
+                    "Invalid value for cluster parameter %s: no host has the locality '%s'. The localities are %s.",
+                    HostPlacement.NAME, wanted.preferredLocality(), localities);
+        }
+    }
+
+    /** Returns the severity of the loss of each locality, for {@code serverStatus}. */
+    public BsonDocument localityLoss() {
+        BsonDocument severities = new BsonDocument();
+        HostsState state = planned;
+        if (state != null) {
+            for (LocalityLoss loss : LocalityLoss.of(state)) {
+                severities.append(loss.locality(), new BsonInt32(loss.outcome().severity()));
+            }
+        }
+        return severities;
     }
 
     public List<Command<?>> commands() {

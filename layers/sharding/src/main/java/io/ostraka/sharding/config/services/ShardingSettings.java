@@ -2,6 +2,7 @@ package io.ostraka.sharding.config.services;
 
 import io.ostraka.command.admin.ClusterParameters;
 import io.ostraka.command.admin.ClusterRules;
+import io.ostraka.command.admin.HostPlacement;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.CollectionRow;
@@ -78,6 +79,10 @@ public final class ShardingSettings {
 
     public long hostReplacementSeconds() {
         return parameters().hostReplacementSeconds();
+    }
+
+    public HostPlacement placement() {
+        return parameters().placement();
     }
 
     public boolean rejectsDirectAccess() {
