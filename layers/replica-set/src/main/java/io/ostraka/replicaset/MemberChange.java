@@ -131,11 +131,11 @@ public record MemberChange(
                 operation);
     }
 
-    private static ReplicaSetConfig config(ReplicaSet set) {
+    static ReplicaSetConfig config(ReplicaSet set) {
         return set.config().orElseThrow(ReplicaSet::notInitialized);
     }
 
-    private static void store(
+    static void store(
             ReplicaSet set, ReplicaSetConfig config, List<ReplicaSetConfig.Member> members, Operation operation) {
         if (!members.equals(config.members())) {
             var _ = set.changes()

@@ -318,6 +318,11 @@ public final class Router implements AutoCloseable {
         monitor.useHosts(hosts);
     }
 
+    /** Sets the locality whose members the read preference {@code nearest} prefers. */
+    public void useLocality(String locality) {
+        services.gather().readRouting().setLocality(locality);
+    }
+
     /** Forgets all cached routing information, as {@code flushRouterConfig} does. */
     public void flush() {
         services.cache().flush();

@@ -351,6 +351,8 @@ public final class Host implements AutoCloseable {
 
     private void guideRouter() {
         HostFile file = directory.file();
+        String locality = HostProfile.OMITTED.over(file.profile()).localityOrDefault();
+        servers.routers().forEach(router -> router.router().useLocality(locality));
         Optional.ofNullable(file.configServers())
                 .ifPresent(config -> servers.routers()
                         .getFirst()

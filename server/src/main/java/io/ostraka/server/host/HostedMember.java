@@ -13,6 +13,7 @@ import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.core.time.Clock;
 import io.ostraka.replicaset.History;
+import io.ostraka.replicaset.LocalityTags;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.MemberState;
 import io.ostraka.replicaset.PrimaryView;
@@ -310,6 +311,7 @@ final class HostedMember {
         }
         MemberChange change = order.change();
         if (change == null || order.step() == finishedStep) {
+            storeTags(order.localities(), replicaSet, operation);
             return;
         }
         try {
@@ -327,6 +329,18 @@ final class HostedMember {
             operation.checkAlive();
             Since<String> before = blocker;
             blocker = new Since<>(String.valueOf(e.getMessage()), before == null ? clock.nanos() : before.nanos());
+        }
+    }
+
+    private void storeTags(@Nullable LocalityTags tags, ReplicaSet replicaSet, Operation operation) {
+        if (tags == null) {
+            return;
+        }
+        try {
+            tags.store(replicaSet, operation.task("replSetReconfig", Deadline.in(clock, CHANGE_TIMEOUT_MILLIS)));
+        } catch (CommandException e) {
+            operation.checkAlive(); // Otherwise the next round, or the next primary, tries again.
+            LOG.debug("The locality tags of {} were not stored", set, e);
         }
     }
 

@@ -1,6 +1,7 @@
 package io.ostraka.sharding.hosts;
 
 import io.ostraka.core.format.DataFormat;
+import io.ostraka.replicaset.LocalityTags;
 import io.ostraka.replicaset.MemberChange;
 import io.ostraka.replicaset.PrimaryView;
 import java.util.ArrayList;
@@ -50,6 +51,7 @@ public record HostOrders(
      * @param address where the host must run a member; null if it should have none
      * @param initiate whether the host must initiate the replica set
      * @param change what its primary must do, as step number {@code step}
+     * @param localities the tags that its primary must store between steps; null before {@link DataFormat#HOST_PLACEMENT}
      */
     public record Order(
             String set,
@@ -59,7 +61,8 @@ public record HostOrders(
             boolean retired,
             @Nullable String primary,
             int step,
-            @Nullable MemberChange change) {}
+            @Nullable MemberChange change,
+            @Nullable LocalityTags localities) {}
 
     /** Returns the data format of the config servers. */
     public int format() {
@@ -68,6 +71,16 @@ public record HostOrders(
 
     public Optional<Order> of(String set) {
         return sets.stream().filter(order -> order.set().equals(set)).findFirst();
+    }
+
+    private static LocalityTags localities(ManagedSet set, HostsState state) {
+        List<LocalityTags.Entry> members = new ArrayList<>();
+        for (String member : set.members()) {
+            state.hostOf(member)
+                    .ifPresent(host -> members.add(
+                            new LocalityTags.Entry(member, host.row().locality())));
+        }
+        return new LocalityTags(members);
     }
 
     /** Returns the orders for the sender of a report. It gets at most one new member at a time, the most urgent first. */
@@ -104,7 +117,8 @@ public record HostOrders(
                         !set.isLive(),
                         view.map(PrimaryView::primary).orElse(null),
                         set.steps(),
-                        step == null ? null : step.change()));
+                        step == null ? null : step.change(),
+                        DataFormat.HOST_PLACEMENT.isAllowedIn(format) ? localities(set, state) : null));
             }
         }
         return new HostOrders(

@@ -396,8 +396,8 @@ class HostPlannerTest {
     /** Starts hosts in the localities that the letters name, all at once. */
     private List<Machine> startIn(String localities) {
         List<Machine> added = new ArrayList<>();
-        for (char locality : localities.toCharArray()) {
-            added.add(cluster.add(String.valueOf(locality), List.of(), 1));
+        for (int i = 0; i < localities.length(); i++) {
+            added.add(cluster.add(localities.substring(i, i + 1), List.of(), 1));
         }
         cluster.settle();
         return added;
@@ -631,7 +631,8 @@ class HostPlannerTest {
         assertThat(problems()).isEmpty();
         assertThat(listed()).containsEntry("settled", true);
         for (String layout : layouts()) {
-            for (char locality : names.toCharArray()) {
+            for (int i = 0; i < names.length(); i++) {
+                char locality = names.charAt(i);
                 assertThat(layout.chars().filter(each -> each == locality).count())
                         .as("members of %s in %s", layout, locality)
                         .isBetween((long) voters / names.length(), (long) Math.ceilDiv(voters, names.length()));

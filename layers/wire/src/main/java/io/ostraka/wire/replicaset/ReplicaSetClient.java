@@ -326,8 +326,7 @@ public final class ReplicaSetClient {
                             ? running -> running.awaitNear(preference, routing.latencyWindowMillis(), operation)
                             : running -> running.await(operation),
                     operation);
-            List<String> candidates =
-                    known.candidates(preference, routing.latencyWindowMillis(), rotation.getAndIncrement());
+            List<String> candidates = known.candidates(preference, routing, rotation.getAndIncrement());
             for (String member : candidates) {
                 try {
                     if (hedge && member.equals(candidates.getFirst()) && known.canHedge(candidates, preference)) {

@@ -114,7 +114,7 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     }
 
     /** Returns the members that satisfy a read preference, best first. */
-    List<String> candidates(ReadPreference read, long windowMillis, int turn) {
+    List<String> candidates(ReadPreference read, ReadRouting routing, int turn) {
         Optional<MemberState> primary =
                 members.stream().filter(MemberState::primary).findFirst();
         List<MemberState> secondaries = members.stream()
@@ -126,17 +126,17 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
             case PRIMARY -> primary.ifPresent(member -> chosen.add(member.host()));
             case PRIMARYPREFERRED -> {
                 primary.ifPresent(member -> chosen.add(member.host()));
-                chosen.addAll(tagged(secondaries, read, windowMillis, turn));
+                chosen.addAll(tagged(secondaries, read, routing, turn));
             }
-            case SECONDARY -> chosen.addAll(tagged(secondaries, read, windowMillis, turn));
+            case SECONDARY -> chosen.addAll(tagged(secondaries, read, routing, turn));
             case SECONDARYPREFERRED -> {
-                chosen.addAll(tagged(secondaries, read, windowMillis, turn));
+                chosen.addAll(tagged(secondaries, read, routing, turn));
                 primary.ifPresent(member -> chosen.add(member.host()));
             }
             case NEAREST -> {
                 List<MemberState> all = new ArrayList<>(secondaries);
                 primary.ifPresent(all::add);
-                chosen.addAll(tagged(all, read, windowMillis, turn));
+                chosen.addAll(tagged(all, read, routing, turn));
             }
         }
         return chosen;
@@ -153,21 +153,37 @@ record ReplicaSetTopology(List<MemberState> members, long atNanos) {
     }
 
     /** Returns the members of the first tag set that matches any, rotated to spread the load. */
-    private static List<String> tagged(List<MemberState> members, ReadPreference read, long windowMillis, int turn) {
+    private static List<String> tagged(List<MemberState> members, ReadPreference read, ReadRouting routing, int turn) {
         List<BsonDocument> sets = read.tags().isEmpty() ? List.of(new BsonDocument()) : read.tags();
         for (BsonDocument set : sets) {
             List<MemberState> matching = members.stream()
                     .filter(member -> member.tags().entrySet().containsAll(set.entrySet()))
                     .toList();
             if (!matching.isEmpty()) {
-                return rotated(matching, windowMillis, turn);
+                return read.mode() == ReadPreference.Mode.NEAREST
+                        ? localFirst(matching, routing, turn)
+                        : rotated(matching, routing.latencyWindowMillis(), turn);
             }
         }
         return List.of();
     }
 
+    private static List<String> localFirst(List<MemberState> members, ReadRouting routing, int turn) {
+        List<MemberState> local = new ArrayList<>();
+        List<MemberState> remote = new ArrayList<>();
+        for (MemberState member : members) {
+            (routing.isLocal(member.tags()) ? local : remote).add(member);
+        }
+        List<String> order = new ArrayList<>(rotated(local, routing.latencyWindowMillis(), turn));
+        order.addAll(rotated(remote, routing.latencyWindowMillis(), turn));
+        return order;
+    }
+
     /** The near members take turns, and the others follow as fallbacks. */
     private static List<String> rotated(List<MemberState> members, long windowMillis, int turn) {
+        if (members.isEmpty()) {
+            return List.of();
+        }
         List<MemberState> order = new ArrayList<>(members);
         order.sort(Comparator.comparingLong(MemberState::pingMillis));
         long limit = order.getFirst().pingMillis() + windowMillis;

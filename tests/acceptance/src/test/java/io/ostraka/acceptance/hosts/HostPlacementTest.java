@@ -4,6 +4,8 @@ import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.MongoCommandException;
+import com.mongodb.ReadPreference;
+import com.mongodb.TagSet;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
@@ -14,7 +16,9 @@ import io.ostraka.sharding.hosts.HostRow;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
+import java.util.Objects;
 import java.util.concurrent.atomic.AtomicInteger;
+import java.util.stream.IntStream;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -74,6 +78,8 @@ class HostPlacementTest {
             insertUntilPrimariesAreOn(admin, orders, hosts.address(0), hosts.address(1));
             assertThat(outcomes(HostGroup.awaitSettled(admin, 4, 3))).containsExactly("mayLoseWrites", "continues");
 
+            checkLocalReads(hosts, admin, orders);
+
             hosts.stop(2, 3);
             orders.insertOne(new Document("_id", inserted.getAndIncrement()));
             assertThat(orders.countDocuments()).isEqualTo(inserted.get());
@@ -89,6 +95,34 @@ class HostPlacementTest {
                             .map(set -> set.getString("primary"))
                             .allMatch(primary -> HostRow.holds(first, primary) || HostRow.holds(second, primary));
         });
+    }
+
+    /** The router is in dc1, and all members are equally near. */
+    private static void checkLocalReads(HostGroup hosts, Admin admin, MongoCollection<Document> orders) {
+        admin.run("{setParameter: 1, localPingThresholdMs: 60000}");
+        ReadPreference tagged = ReadPreference.secondary(new TagSet(new com.mongodb.Tag("locality", "dc2")));
+        Awaiting.await(PATIENCE, () -> {
+            try {
+                return !isInFirstLocality(hosts, servingMember(orders, tagged));
+            } catch (MongoCommandException notTaggedYet) {
+                return false;
+            }
+        });
+        Awaiting.await(
+                PATIENCE,
+                () -> IntStream.range(0, 12)
+                        .allMatch(_ -> isInFirstLocality(hosts, servingMember(orders, ReadPreference.nearest()))));
+    }
+
+    private static boolean isInFirstLocality(HostGroup hosts, String member) {
+        return HostRow.holds(hosts.address(0), member) || HostRow.holds(hosts.address(1), member);
+    }
+
+    private static String servingMember(MongoCollection<Document> orders, ReadPreference preference) {
+        Document stats = orders.withReadPreference(preference)
+                .aggregate(List.of(Document.parse("{$collStats: {}}")))
+                .first();
+        return "127.0.0.1:" + HostRow.port(Objects.requireNonNull(stats).getString("host"));
     }
 
     private static List<Document> replicaSets(Document listed) {
