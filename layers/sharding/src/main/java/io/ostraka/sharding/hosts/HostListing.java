@@ -102,7 +102,9 @@ public final class HostListing {
         }
         Map<String, List<String>> majorities = new TreeMap<>();
         for (ManagedSet set : sets) {
-            if (Collections.disjoint(set.zones(), state.boundZones())) {
+            // A replica set with fewer than three voters has a problem of its own.
+            if (set.members().size() >= HostPlacement.MIN_VOTERS
+                    && Collections.disjoint(set.zones(), state.boundZones())) {
                 localities
                         .majority(set.members())
                         .ifPresent(locality -> majorities

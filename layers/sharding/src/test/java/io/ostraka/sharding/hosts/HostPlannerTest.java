@@ -591,7 +591,9 @@ class HostPlannerTest {
 
     @Test
     void aPlacementThatTheHostsCannotFollowIsAProblem() {
-        startIn("abb");
+        startIn("ab");
+        assertThat(problems()).containsExactly("tooFewCopies");
+        startIn("b");
         place(3, "a");
         assertThat(problems()).containsExactly("majorityMisplaced");
         place(5, "b");

@@ -417,6 +417,7 @@ class MonitorCommandsTest {
                 .stream()
                 .skip(1)
                 .filter(line -> !line.startsWith("raft_")) // These replica sets have one member. See AutomationTest.
+                .filter(line -> !line.startsWith("locality_")) // Only hosts have localities. See HostPlacementTest.
                 .map(line -> "ostraka_" + line.split("\t", -1)[0]);
         Stream<String> alerted = Pattern.compile("ostraka_\\w+")
                 .matcher(Files.readString(Path.of("../../packaging/prometheus/alerts.yml")))

@@ -74,6 +74,8 @@ class HostPlacementTest {
                     () -> outcomes(admin.run("{clusterOverview: 1}"))
                             .equals(List.of("needsRecovery", "needsRecovery")));
 
+            checkSourceOfMetric(listed, Document.parse("{dc1: 1, dc2: 1}"));
+
             admin.run("{setClusterParameter: {placement: {voters: 3, preferredLocality: 'dc1'}}}");
             insertUntilPrimariesAreOn(admin, orders, hosts.address(0), hosts.address(1));
             assertThat(outcomes(HostGroup.awaitSettled(admin, 4, 3))).containsExactly("mayLoseWrites", "continues");
@@ -95,6 +97,17 @@ class HostPlacementTest {
                             .map(set -> set.getString("primary"))
                             .allMatch(primary -> HostRow.holds(first, primary) || HostRow.holds(second, primary));
         });
+    }
+
+    private static void checkSourceOfMetric(Document listed, Document expected) {
+        String configPrimary = replicaSets(listed).getFirst().getString("primary");
+        try (MongoClient direct = MongoClients.create(HostGroup.direct(configPrimary))) {
+            Awaiting.await(
+                    PATIENCE,
+                    () -> expected.equals(new Admin(direct)
+                            .run("{serverStatus: 1}")
+                            .getEmbedded(List.of("shardingStatistics", "localityLoss"), Document.class)));
+        }
     }
 
     /** The router is in dc1, and all members are equally near. */
