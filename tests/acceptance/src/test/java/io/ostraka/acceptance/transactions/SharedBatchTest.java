@@ -1,7 +1,5 @@
 package io.ostraka.acceptance.transactions;
 
-import java.util.Locale;
-
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.bson.Document.parse;
 
@@ -13,6 +11,7 @@ import io.ostraka.testing.Seeds;
 import java.util.ArrayList;
 import java.util.Collections;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import java.util.function.IntFunction;
 import java.util.stream.IntStream;
