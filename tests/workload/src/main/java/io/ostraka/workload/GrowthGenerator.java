@@ -287,10 +287,11 @@ public final class GrowthGenerator {
         return read(filter, item);
     }
 
+    /** No read returns {@code count}, whose value depends on how often each server has repeated the updates of a batch. */
     private Request read(String filter, String name) {
         String command = one(
                 "{find: '@coll', filter: %, projection: {n: 1}, batchSize: 9999}",
-                "{find: '@coll', filter: %, sort: {f0: 1, n: 1}, limit: 5}",
+                "{find: '@coll', filter: %, projection: {count: 0}, sort: {f0: 1, n: 1}, limit: 5}",
                 "{count: '@coll', query: %}",
                 "{distinct: '@coll', key: 'f0', query: %}",
                 "{aggregate: '@coll', cursor: {}, pipeline: [{$match: %}, {$group: {_id: '$f0', n: {$sum: '$n'}}}]}",
