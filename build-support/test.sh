@@ -100,7 +100,7 @@ elif [ "$long" = true ]; then
 else
   [ "$allow_skipped" = false ] || usage "--allow-skipped needs --long."
   allow_skipped=true
-  arguments+=(-T2 -Dtest.forks=3 -Dtest.excludedGroups="$excluded,long" -Dsurefire.timeout=2400)
+  arguments+=(-T2 -Dtest.forks=3 -Dtest.excludedGroups="$excluded,long" -Dsurefire.timeout=4800)
 fi
 [ -z "$seed" ] || arguments+=(-Dostraka.seed="$seed")
 if [ "$coverage" = true ]; then

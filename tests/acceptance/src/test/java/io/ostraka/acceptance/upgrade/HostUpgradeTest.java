@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.concurrent.TimeUnit;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -43,6 +44,11 @@ class HostUpgradeTest {
     private MixedHosts hosts;
     private Admin admin;
     private List<String> placement;
+
+    @BeforeAll
+    static void buildRelease() {
+        PREVIOUS.build();
+    }
 
     @Test
     void hostsRollForwardAndBackUntilTheNewFormatIsEnabled(@TempDir Path root) throws IOException {

@@ -15,6 +15,7 @@ import java.time.Duration;
 import java.util.List;
 import java.util.function.BooleanSupplier;
 import org.bson.Document;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
@@ -28,6 +29,11 @@ class PreviousHostTest {
 
     @TempDir
     Path root;
+
+    @BeforeAll
+    static void buildRelease() {
+        PREVIOUS.build();
+    }
 
     @Test
     void upgradedHostsKeepTheirOptionsAndIgnoreASnapshotOfThePreviousRelease() throws IOException {

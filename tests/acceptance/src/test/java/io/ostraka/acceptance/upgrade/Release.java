@@ -52,6 +52,14 @@ public enum Release {
         return format;
     }
 
+    /**
+     * Compiles the release and downloads its libraries, unless that was done. This takes minutes on a busy machine, so
+     * call it before a test's time limit starts.
+     */
+    void build() {
+        var _ = classPath();
+    }
+
     /** Returns the class path. Skips the test in a checkout without the release's commit. */
     public synchronized String classPath() {
         if (this == CURRENT) {

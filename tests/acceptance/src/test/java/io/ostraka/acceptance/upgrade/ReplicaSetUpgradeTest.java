@@ -13,6 +13,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.List;
 import java.util.concurrent.TimeUnit;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.Test;
 import org.junit.jupiter.api.Timeout;
 import org.junit.jupiter.api.io.TempDir;
@@ -24,6 +25,11 @@ class ReplicaSetUpgradeTest {
     private static final int WRITES_PER_STEP = 30;
 
     private final DocumentHistory history = new DocumentHistory("d", 1);
+
+    @BeforeAll
+    static void buildRelease() {
+        LATEST.build();
+    }
 
     @Test
     void aMemberRollsForwardAndBackUnderWrites(@TempDir Path root) {

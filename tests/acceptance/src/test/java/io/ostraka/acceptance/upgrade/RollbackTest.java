@@ -30,6 +30,7 @@ import java.util.concurrent.TimeUnit;
 import java.util.function.BooleanSupplier;
 import org.bson.Document;
 import org.junit.jupiter.api.AfterEach;
+import org.junit.jupiter.api.BeforeAll;
 import org.junit.jupiter.api.BeforeEach;
 import org.junit.jupiter.api.Tag;
 import org.junit.jupiter.api.Test;
@@ -70,6 +71,11 @@ class RollbackTest {
     private DocumentHistory history;
     private String about;
     private volatile boolean migrating = true;
+
+    @BeforeAll
+    static void buildRelease() {
+        Release.V0_8_0.build();
+    }
 
     @BeforeEach
     void prepare() {
