@@ -35,6 +35,7 @@ class SharedRowsTest {
             "{$match: {'o.a.k': {$ne: 1}, 'o.p.text': {$exists: true}}}",
             "{$match: {'o.p.a': {$ne: 2}}}",
             "{$sort: {'o.a.k': -1, 'o.p.a': -1}}",
+            "{$set: {g: {$getField: 'text'}, h: {$getField: {input: '$$ROOT', field: 'n'}}, i: {$getField: 'o.a'}}}",
             "{$replaceWith: {$mergeObjects: ['$$ROOT', {n: 2, z: '$text'}]}}",
             "{$replaceWith: {$mergeObjects: [{first: 1}, '$$ROOT', '$o']}}",
             "{$replaceWith: {$unsetField: {input: '$$ROOT', field: 'a'}}}",
@@ -110,5 +111,35 @@ class SharedRowsTest {
             }
             assertThat(run(stages, input)).as("%s", stages).containsExactlyInAnyOrderElementsOf(expected);
         }
+    }
+
+    @Test
+    void aLimitedSortOfSharingRowsKeepsTheOrderOfEqualKeys() {
+        Random random = new Random(Seeds.fresh());
+        List<RawDocument> input = new ArrayList<>();
+        for (int id = 0; id < 6; id++) {
+            List<String> lines = new ArrayList<>();
+            for (int i = 0; i < 200; i++) {
+                lines.add("{k: " + (i / 20 + random.nextInt(3)) + ", i: " + i + "}");
+            }
+            List<String> kept = id % 2 == 0 ? lines : lines.subList(195, 200);
+            input.add(TestRun.doc("{_id: " + id + ", a: " + kept + ", text: " + (id % 2 == 0 ? TEXT : "''") + "}"));
+        }
+        String sort = "{$sort: {'a.k': -1}}";
+        for (String stage : List.of("{$set: {n: 1}}", "{$replaceWith: {$mergeObjects: ['$$ROOT', {n: 1}]}}")) {
+            List<RawDocument> all = run(List.of(sort), run(List.of("{$unwind: '$a'}", stage), input));
+            for (int limit : List.of(1, 7, 90)) {
+                assertThat(run(List.of("{$unwind: '$a'}", stage, sort, "{$limit: " + limit + "}"), input))
+                        .isEqualTo(all.subList(0, limit));
+            }
+        }
+    }
+
+    @Test
+    void getFieldReadsOneFieldOfTheRowByItsLiteralName() {
+        String stage = "{$project: {a: {$getField: 'p.q'}, b: {$getField: 'none'}, c: {$getField: ''},"
+                + " d: {$let: {vars: {CURRENT: '$p'}, in: {$getField: 'q'}}}}}";
+        assertThat(run(List.of(stage), TestRun.docs("[{'p.q': 1, p: {q: 2}, '': 3, q: 4}]")))
+                .isEqualTo(TestRun.docs("[{a: 1, c: 3, d: 2}]"));
     }
 }

@@ -24,6 +24,7 @@ import org.bson.BsonArray;
 import org.bson.BsonDateTime;
 import org.bson.BsonDocument;
 import org.bson.BsonNull;
+import org.bson.BsonString;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
@@ -222,6 +223,16 @@ final class ExpressionCompiler {
     }
 
     private Step call(Function function, List<Expression> arguments) {
+        if (function.name().equals("$getField")
+                && arguments.getFirst() instanceof Expression.Literal(BsonString name)
+                && arguments.getLast() instanceof Expression.Variable(var input, var path)
+                && path.isEmpty()
+                && (input.equals("ROOT") || input.equals("CURRENT"))
+                && scopes.stream().noneMatch(scope -> scope.containsKey(input))) {
+            // Reading one field of the row does not need its whole document.
+            int slot = slots.of(name.getValue());
+            return input.equals("ROOT") ? run -> run.read(run.top, slot) : run -> run.read(run.current, slot);
+        }
         Step[] operands = compileAll(arguments);
         for (int i = 0; i < operands.length && ConstantArray.SEARCHING.contains(function.name()); i++) {
             if (arguments.get(i) instanceof Expression.Literal(BsonArray values)) {

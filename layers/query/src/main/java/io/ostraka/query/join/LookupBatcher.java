@@ -12,6 +12,7 @@ import io.ostraka.query.index.IndexKeys;
 import io.ostraka.query.run.DocumentStream;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.RowSizes;
 import io.ostraka.query.run.RowStream;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.stage.Stage;
@@ -19,14 +20,11 @@ import io.ostraka.query.value.ValueSize;
 import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Collection;
-import java.util.Collections;
 import java.util.Deque;
 import java.util.HashMap;
-import java.util.IdentityHashMap;
 import java.util.List;
 import java.util.Map;
 import java.util.Optional;
-import java.util.Set;
 import java.util.stream.Stream;
 import org.bson.BsonArray;
 import org.bson.BsonDocument;
@@ -61,10 +59,9 @@ final class LookupBatcher extends RowStream {
     private final RunContext context;
     private final Deque<Waiting> ahead = new ArrayDeque<>();
     private final OperatorMemory memory;
+    private final RowSizes rowSizes = new RowSizes();
     private @Nullable List<RawDocument> currentMatches;
     private int documents = FEW_DOCUMENTS;
-    private @Nullable PipelineRow previous;
-    private Set<byte[]> previousBuffers = Set.of();
     private long waitingBytes;
     private boolean stopped;
 
@@ -158,25 +155,8 @@ final class LookupBatcher extends RowStream {
                 // Each row copies the join values that come from a shared field.
                 waitingBytes += heapBytes(local(waiting));
             }
-            waitingBytes += addedHeapBytes(row);
+            waitingBytes += rowSizes.addedHeapBytes(row);
         }
-    }
-
-    /** Estimates what a row keeps alive and the previous one does not. {@code $unwind} charges the document that they share. */
-    private long addedHeapBytes(PipelineRow row) {
-        if (!row.sharesValues()) {
-            previous = null;
-            previousBuffers = Set.of();
-            return row.heapBytes();
-        }
-        Set<byte[]> buffers = Collections.newSetFromMap(new IdentityHashMap<>(2));
-        long bytes = row.heapBytesBeside(previous, buffers::add);
-        for (byte[] buffer : buffers) {
-            bytes += previousBuffers.contains(buffer) ? 0 : buffer.length;
-        }
-        previous = new PipelineRow(row);
-        previousBuffers = buffers;
-        return bytes;
     }
 
     /** Estimates the heap that join values and their keys occupy. */

@@ -42,7 +42,6 @@ import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
-import java.util.function.Consumer;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -180,17 +179,12 @@ final class StageStreams {
     private static DocumentStream sorting(RowStream input, SortPattern by, long limit, RunContext context) {
         BoundedSort<RawDocument> sort = new BoundedSort<>(limit, DocumentForm.INSTANCE, context);
         Function<PipelineRow, KeyString> keys = by.keys(input.slots(), context.collation());
-        Consumer<PipelineRow> add = row -> {
-            KeyString key = keys.apply(row);
-            if (sort.admits(key)) {
-                RawDocument document = row.encode().compact();
-                sort.add(key, document, document.sizeWithMetadata());
-            }
-        };
         return later(
                 input,
                 () -> {
-                    input.forEachRow(context, add);
+                    SortInput rows = new SortInput(sort, keys, limit > 0);
+                    input.forEachRow(context, rows::add);
+                    rows.flush();
                     return sort.inOrder();
                 },
                 sort);

@@ -16,6 +16,7 @@ import io.ostraka.query.projection.Projection.Mode;
 import io.ostraka.query.projection.Projection.Node;
 import io.ostraka.query.run.OperatorMemory;
 import io.ostraka.query.run.PipelineRow;
+import io.ostraka.query.run.PipelineRow.FieldWriter;
 import io.ostraka.query.run.RunContext;
 import io.ostraka.query.run.Slots;
 import io.ostraka.query.value.ValueSize;
@@ -37,7 +38,7 @@ public final class Projector {
 
     /** What a projection does to one field of a document. */
     private interface Action {
-        /** Returns the new value as a {@link RawCursor} or a {@link BsonValue}, or null to leave the field as it is. */
+        /** Returns the new value as a {@link RawCursor}, {@link BsonValue} or {@link FieldWriter}, or null to leave the field as it is. */
         @Nullable
         Object apply(PipelineRow row, Run run);
     }
@@ -45,8 +46,13 @@ public final class Projector {
     /** {@code appended} is set if the field goes behind the kept ones, wherever it was. */
     private record Field(String name, int slot, boolean appended, Action action) {}
 
-    /** The actions on the fields of one document, whose rows have these slots. */
-    private record Level(Slots slots, List<Field> fields, BitSet kept, boolean computes) {}
+    /** The actions on the fields of one document, whose rows have these slots. {@code depth} counts it and the levels below. */
+    private record Level(Slots slots, List<Field> fields, BitSet kept, boolean computes, int depth) {
+        /** Sharing has a cost at each level, so a deep path pays off only for a larger value. Others are copied in one pass. */
+        private boolean isWorthSharing(long bytes) {
+            return bytes >= (long) Views.LARGE_BYTES * depth;
+        }
+    }
 
     private final boolean keepsOthers;
     private final Slots slots;
@@ -75,6 +81,7 @@ public final class Projector {
         List<Field> fields = new ArrayList<>();
         BitSet kept = new BitSet();
         boolean computes = false;
+        int depth = 1;
         for (Map.Entry<String, Node> entry : branch.fields().entrySet()) {
             String name = entry.getKey();
             Node node = entry.getValue();
@@ -101,6 +108,7 @@ public final class Projector {
                 case Branch inner -> {
                     Level below = prepare(inner, new Slots(), path.append(name).append('.'), filter);
                     computes |= below.computes;
+                    depth = Math.max(depth, below.depth + 1);
                     yield (row, run) -> run.branch(name, row, slot, below);
                 }
             };
@@ -110,7 +118,7 @@ public final class Projector {
                 fields.add(new Field(name, slot, added && !keepsOthers, action));
             }
         }
-        return new Level(own, fields, kept, computes);
+        return new Level(own, fields, kept, computes, depth);
     }
 
     public RawDocument apply(RawDocument document) {
@@ -180,6 +188,9 @@ public final class Projector {
         /** Whether the current value is below an array directly within another, where {@code $slice} does not reach. */
         private boolean inNestedArray;
 
+        /** Whether the current row is a subdocument that goes straight into the builder of a field above it. */
+        private boolean writing;
+
         private Run(PipelineRow root) {
             this.root = root;
         }
@@ -220,6 +231,8 @@ public final class Projector {
                 }
                 if (values[i] instanceof RawCursor value) {
                     row.set(slot, value);
+                } else if (values[i] instanceof FieldWriter writer) {
+                    row.set(slot, writer);
                 } else if (values[i] instanceof BsonValue value && !Values.isMissing(value)) {
                     row.set(slot, value, sizes[i]);
                 }
@@ -240,7 +253,7 @@ public final class Projector {
 
         private @Nullable Object branch(String name, PipelineRow row, int slot, Level below) {
             if (row.sharesValues()
-                    && row.sizeOf(slot) >= Views.LARGE_BYTES
+                    && below.isWorthSharing(row.sizeOf(slot))
                     && row.get(slot) instanceof BsonDocument large) {
                 BsonDocument fields = Views.shallowCopy(large);
                 if (fields != null) {
@@ -250,7 +263,7 @@ public final class Projector {
             RawCursor field = row.find(slot);
             if (row.sharesValues()
                     && below.computes
-                    && root.size() >= Views.LARGE_BYTES
+                    && below.isWorthSharing(root.size())
                     && (field == null || !field.isArray())) {
                 // A computed value can be a large one of the row.
                 PipelineRow inner = row.below(
@@ -260,8 +273,15 @@ public final class Projector {
             if (!reaches(field, below)) {
                 return keepsOthers ? null : Values.MISSING;
             }
-            RawBuilder out = new RawBuilder(field == null ? 64 : Math.min(field.valueSize() + 32, 1024));
+            if (writing) {
+                // A builder for each level would copy the innermost values once for each.
+                return (FieldWriter) (out, own) -> write(out, own, field, below, own);
+            }
+            int size = field == null ? 64 : field.valueSize() + 32;
+            RawBuilder out = new RawBuilder((int) Math.min(size, keepsOthers ? OperatorMemory.STEP_BYTES : 1024));
+            writing = true;
             write(out, "", field, below, name);
+            writing = false;
             return out.buildValue();
         }
 

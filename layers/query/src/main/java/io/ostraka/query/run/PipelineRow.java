@@ -33,12 +33,18 @@ public final class PipelineRow {
     /** The ratio of heap size to estimated size for an array of empty documents, which is the worst case. */
     private static final int DECODED_GROWTH = 10;
 
+    /** Appends a field to a builder's open document. */
+    public interface FieldWriter {
+        void write(RawBuilder out, String name);
+    }
+
     /** The new value of a field, in one form or both. */
     private static final class Change {
         private static final Change REMOVED = new Change(null, null, 0, 0, false);
 
         private @Nullable RawCursor encoded;
         private @Nullable BsonValue decoded;
+        private @Nullable FieldWriter writer;
 
         /** The estimated size of the encoded field. */
         private final long bytes;
@@ -63,6 +69,8 @@ public final class PipelineRow {
                 out.value(name, encoded);
             } else if (decoded != null) {
                 out.put(name, decoded);
+            } else if (writer != null) {
+                writer.write(out, name);
             }
         }
     }
@@ -86,6 +94,9 @@ public final class PipelineRow {
     /** The large values of a computed document that have no slot. The stored document has nulls in their places. */
     private Map<String, Change> carried = Map.of();
 
+    /** Whether the stored document was built for this row and its copies, by {@link #sharing}. */
+    private boolean computed;
+
     /** The view of all fields, until the next change. */
     private @Nullable BsonValue whole;
 
@@ -108,6 +119,7 @@ public final class PipelineRow {
         nextSequence = other.nextSequence;
         addedBytes = other.addedBytes;
         carried = other.carried;
+        computed = other.computed;
 
         sharesValues = true;
     }
@@ -127,6 +139,7 @@ public final class PipelineRow {
         PipelineRow row = new PipelineRow(slots, small.build().withMetadata(metadata));
         row.sharesValues = true;
 
+        row.computed = true;
         row.carried = new HashMap<>();
         var _ = row.changes();
         large.forEach((name, change) -> {
@@ -184,8 +197,8 @@ public final class PipelineRow {
      * @param buffers receives the byte arrays that the row's own values keep alive, which can be much larger than those values
      */
     @SuppressWarnings("ReferenceEquality")
-    public long heapBytesBeside(@Nullable PipelineRow earlier, Consumer<byte[]> buffers) {
-        if (earlier == null || earlier.stored != stored) {
+    long heapBytesBeside(@Nullable PipelineRow earlier, Consumer<byte[]> buffers) {
+        if (earlier == null || (earlier.stored != stored && !computed)) {
             return heapBytes();
         }
         Consumer<byte[]> own = buffer -> {
@@ -194,6 +207,14 @@ public final class PipelineRow {
             }
         };
         long bytes = (long) SLOT_HEAP_BYTES * found.length;
+        if (earlier.stored != stored) {
+            bytes += stored.sizeWithMetadata();
+            for (Map.Entry<String, Change> field : carried.entrySet()) {
+                Change other = earlier.carried.get(field.getKey());
+                BsonValue value = requireNonNull(field.getValue().decoded);
+                bytes += SLOT_HEAP_BYTES + heapBytesBeside(value, other == null ? null : other.decoded, own);
+            }
+        }
         for (int slot = 0; slot < found.length; slot++) {
             Change change = changeOf(slot);
             if (change == null || change == earlier.changeOf(slot)) {
@@ -330,8 +351,10 @@ public final class PipelineRow {
         if (changes == null) {
             return base;
         }
-        BsonDocument fields = Views.shallowCopy(base, addedBytes);
-        if (fields == null) {
+        if (values[found.length + 1] == null) {
+            values[found.length + 1] = Views.shallowCopy(base, addedBytes);
+        }
+        if (!(values[found.length + 1] instanceof BsonDocument fields)) {
             return null;
         }
         for (Change change : changes) {
@@ -360,10 +383,10 @@ public final class PipelineRow {
         return document;
     }
 
-    /** The last element is the view of the stored document. */
+    /** The values of the slots are followed by the view of the stored document, and by its decoded fields. */
     private @Nullable BsonValue[] decoded() {
         if (decoded == null) {
-            decoded = new BsonValue[found.length + 1];
+            decoded = new BsonValue[found.length + 2];
         }
         return decoded;
     }
@@ -388,6 +411,12 @@ public final class PipelineRow {
     /** Replaces or appends a field whose value will take about {@code bytes} when it is encoded. */
     public void set(int slot, BsonValue value, long bytes) {
         change(slot, null, value, bytes);
+    }
+
+    /** Replaces or appends a field that is computed while the row is written. Only {@link #writeTo} may read the row afterwards. */
+    public void set(int slot, FieldWriter writer) {
+        change(slot, null, null, 0);
+        requireNonNull(changeOf(slot)).writer = writer;
     }
 
     @SuppressWarnings("ReferenceEquality")
@@ -486,7 +515,9 @@ public final class PipelineRow {
         int[] appended = new int[nextSequence];
         for (int slot = 0; slot < placed.length; slot++) {
             Change change = changeOf(slot);
-            if (change != null && !placed[slot] && (change.encoded != null || change.decoded != null)) {
+            if (change != null
+                    && !placed[slot]
+                    && (change.encoded != null || change.decoded != null || change.writer != null)) {
                 appended[change.sequence] = slot + 1;
             }
         }
