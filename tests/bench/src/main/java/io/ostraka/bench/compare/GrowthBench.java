@@ -9,6 +9,7 @@ import io.ostraka.workload.GrowthGenerator.Request;
 import java.io.IOException;
 import java.nio.file.Path;
 import java.util.ArrayList;
+import java.util.Collections;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
@@ -60,7 +61,7 @@ public final class GrowthBench implements Callable<Integer> {
 
     private final List<String> findings = new ArrayList<>();
 
-    /** The least CPU time of a request at both scales, in milliseconds. */
+    /** The CPU time of a request at both scales, in milliseconds. */
     private record Cost(double small, double large, List<String> answers) {
         double growth() {
             return large / small;
@@ -192,23 +193,30 @@ public final class GrowthBench implements Callable<Integer> {
         return new Cost(small.cpuNanos / 1e6, large.cpuNanos / 1e6, List.of(small.answer, large.answer));
     }
 
-    /** Takes the least time of several rounds, because background work only adds to it. One round is enough if it is slow. */
+    /**
+     * Takes the lower quartile of several rounds. Background work adds to a round's time, and the kernel's late count of a
+     * compiler thread's time can subtract from it. One round is enough if it is slow.
+     */
     private static Round cheapest(Deployment on, String collection, Request request, long nanos) {
         List<Supplier<String>> before = request.before().stream()
                 .map(command -> prepare(on, collection, command))
                 .toList();
         Supplier<String> timed = prepare(on, collection, request.command());
-        long least = Long.MAX_VALUE;
+        List<Long> times = new ArrayList<>();
         String answer = "";
         long start = System.nanoTime();
-        for (int round = 0; round == 0 || System.nanoTime() - start < nanos * (round < 3 ? 8 : 1); round++) {
+        while (times.isEmpty() || System.nanoTime() - start < nanos * (times.size() < 3 ? 8 : 1)) {
             before.forEach(Supplier::get);
             long cpu = on.processes().requestCpuNanos();
             answer = timed.get();
-            least = Math.min(least, on.processes().requestCpuNanos() - cpu);
+            long spent = on.processes().requestCpuNanos() - cpu;
+            if (spent > 0) {
+                times.add(spent);
+            }
         }
         before.forEach(Supplier::get);
-        return new Round(least, answer);
+        Collections.sort(times);
+        return new Round(times.get(times.size() / 4), answer);
     }
 
     /** Returns an action that sends a command, and returns a digest of its answer. */
