@@ -14,7 +14,7 @@ if [ $# = 0 ]; then compression=-6; else compression=-1; fi
 copy_program() {
   bash packaging/assemble.sh "$stage" "$target/dependency"
   mkdir "$stage/examples"
-  cp -R packaging/{grafana,helm,prometheus,systemd} docs ./*.md LICENSE NOTICE "$stage"
+  cp -RL packaging/{grafana,helm,prometheus,systemd} docs ./*.md LICENSE NOTICE "$stage"
   # The Dockerfile's build context has only the archives.
   cp -R packaging/docker/mongo "$stage/mongo-image"
   cp examples/*.js "$stage/examples"

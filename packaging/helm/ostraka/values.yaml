@@ -10,47 +10,46 @@ secret: ""
 # A Secret with tls.crt, tls.key and ca.crt. TLS cannot be switched on or off after the installation.
 tlsSecret: ""
 
-# Raising this adds shards. Lowering it drains the last ones, and keeps their volumes.
-shards: 2
-# For example {shard0: [eu], shard1: [us]}. The chart never removes a shard from a zone.
-zones: {}
-
-# The members and storageClass of a replica set cannot change after the installation. Each role also takes a nodeSelector.
-# A server sizes itself by its memory limit, so raise the limit and not only the request.
-config:
-  members: 3
-  storage: 10Gi
-  storageClass: ""
-  resources: {requests: {cpu: 500m}, limits: {memory: 2Gi}}
-  extraArgs: []
-shard:
-  members: 3
-  storage: 100Gi
-  storageClass: ""
-  resources: {requests: {cpu: "1"}, limits: {memory: 4Gi}}
-  extraArgs: []
-router:
-  members: 2
-  resources: {requests: {cpu: 500m}, limits: {memory: 2Gi}}
-  extraArgs: []
+# The number of hosts: 1, or at least 3. Each adds a shard. Lowering it drains the last hosts, and keeps their volumes.
+replicas: 3
+storage: 100Gi
+storageClass: ""
+# A host sizes itself by its memory limit, so raise the limit and not only the request.
+resources: {requests: {cpu: "1"}, limits: {memory: 4Gi}}
+# Further options of `ostraka start`.
+extraArgs: []
 jobResources: {requests: {cpu: 100m}, limits: {memory: 1Gi}}
 
-# Keeps the members of a replica set apart. If it is not required, it is preferred.
+# Keeps the hosts on different nodes. If it is not required, it is preferred.
 antiAffinity: {required: true, topologyKey: kubernetes.io/hostname}
+# With DoNotSchedule, a pod waits rather than make the zones uneven.
+zoneSpread: ScheduleAnyway
+# Gives each host its node's zone as its locality. This creates a ClusterRole that can read Nodes.
+localityFromNode: false
 nodeSelector: {}
 tolerations: []
 priorityClassName: ""
 # Leaves the user and group IDs to the platform, as OpenShift requires.
 assignedUserIds: false
+# A stopping pod waits until the others keep their majorities without it, for at most this time less 60 seconds.
+terminationGracePeriodSeconds: 600
 podLabels: {}
-# A change restarts the servers in order. Set a number with --set-string.
+# A change restarts the hosts one at a time. Set a number with --set-string.
 podAnnotations: {}
 jobAnnotations: {}
-# A rollout fails if one step, such as the restart of a pod, takes longer.
-rolloutStepSeconds: 3600
-# Environment variables of all containers.
+# Environment variables of the chart's own containers.
 env: {}
+# Further containers and volumes of the hosts' pods, and further mounts of the server's container.
+sidecars: []
+extraVolumes: []
+extraVolumeMounts: []
 clusterDomain: cluster.local
+
+# Lets only the release's own pods reach the members.
+networkPolicy:
+  enabled: false
+  # The NetworkPolicy peers that may reach the routers and the metrics. Without any, all pods of the namespace may.
+  clients: []
 
 # One address for clients with loadBalanced=true. The balancer in front of it must send the PROXY protocol.
 loadBalancer:
@@ -81,22 +80,28 @@ backup:
   # For example [--poll=10].
   extraArgs: []
 
-# Fills a new release from a backup of this chart with the same number of shards. Remove these values afterwards.
+# Fills a new release from the backup of a sharded cluster. Remove these values afterwards.
 restore:
   # s3://bucket/prefix, or /backups/RELEASE on the claim.
   from: ""
   # Such as 2030-01-31T12:00:00Z, or a cluster time as SECONDS:INCREMENT.
   time: ""
-  # These are as under backup, but the Secret needs no user. Every member mounts the claim, so it must allow many nodes.
+  # These are as under backup, but the Secret needs no user. Every host mounts the claim, so it must allow many nodes.
   secret: ""
   serviceAccountName: ""
   endpoint: ""
   claim: ""
   encrypt: false
+  # For example [--zones=HOST=eu].
+  extraArgs: []
 
-serviceMonitor:
-  enabled: false
-  # A Secret with the username and password of a user in admin with the role clusterMonitor.
-  # Create the user through a router and on each shard.
+monitoring:
+  # A Secret with a username and a password. The chart creates that user in admin, with the role clusterMonitor.
   secret: ""
+  # For the Prometheus Operator: a ServiceMonitor that logs in as that user, and the alert rules.
+  serviceMonitor: false
+  alerts: false
+  # A ConfigMap that Grafana's sidecar loads.
+  dashboard: false
+  # The labels by which your Prometheus selects them.
   labels: {}

@@ -1,18 +1,24 @@
-#!/bin/sh
-# Copies the keys, then runs its arguments. A mounted Secret is readable by its group, which the server rejects.
-set -eu
-umask 077
-cat /secret/keyfile > /tmp/keyfile
-join_certificate() { { cat /tls/tls.crt; echo; cat /tls/tls.key; } > /tmp/next.pem && mv /tmp/next.pem /tmp/server.pem; }
-if [ -e /tls/tls.key ]; then
-  join_certificate
-  # The kubelet updates the mount when the Secret is renewed, and the server loads the file when it changes.
-  while sleep 5 && kill -0 $$; do join_certificate || true; done > /dev/null 2>&1 &
+#!/bin/bash
+# Starts a host. The arguments are further options.
+# shellcheck source=packaging/helm/ostraka/files/common.sh
+. /etc/ostraka/common.sh
+
+copy_keys
+# The kubelet updates the mounts when a Secret changes, and the server loads the files when they change.
+while sleep 5 && kill -0 $$; do copy_keys || true; done > /dev/null 2>&1 &
+
+# Once a restore has ended, the same restore must not take this volume for its own result.
+[ -n "${RESTORING:-}" ] || rm -f "$DATA_DIRECTORY.restored"
+
+locality=(--locality=)
+if [ -n "${NODE_NAME:-}" ]; then
+  if node=$(kube "api/v1/nodes/$NODE_NAME" --retry 2 --retry-all-errors); then
+    locality=("--locality=$(jq -r '.metadata.labels["topology.kubernetes.io/zone"] // ""' <<< "$node")")
+  else
+    echo "Cannot read the zone of the node $NODE_NAME. The host keeps the locality that it had, if any." >&2
+    locality=()
+  fi
 fi
-# The root of a volume belongs to another user.
-if [ -n "${DATA_DIRECTORY:-}" ]; then
-  mkdir -p "$DATA_DIRECTORY"
-  # Once a restore has ended, the same restore must not take this volume for its own result.
-  [ -n "${RESTORING:-}" ] || rm -f "$DATA_DIRECTORY.restored"
-fi
-exec "$@"
+
+exec ostraka start --config=/etc/ostraka/server.conf --data="$DATA_DIRECTORY" --advertise="$ADDRESS" --bind_ip="$ADDRESS,127.0.0.1" \
+  --join="$(< /etc/ostraka/hosts)" --shards=1 "${locality[@]}" "$@"

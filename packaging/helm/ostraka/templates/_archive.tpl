@@ -8,6 +8,9 @@
 {{- if .encrypt }}
 - --encryptionKeyFile=/archive-secret/encryption-key
 {{- end }}
+{{- range .extraArgs }}
+- {{ quote . }}
+{{- end }}
 {{- end }}
 
 {{/* Takes (list ROOT ARCHIVE). */}}

@@ -7,29 +7,33 @@ app.kubernetes.io/instance: {{ .Release.Name | quote }}
 {{ .Release.Name }}.{{ .Release.Namespace }}.svc.{{ .Values.clusterDomain }}
 {{- end }}
 
-{{/* The addresses of a StatefulSet. Takes (list ROOT NAME MEMBERS). */}}
 {{- define "ostraka.hosts" -}}
-{{- $root := index . 0 }}
-{{- range $i := until (int (index . 2)) }}
-{{- if $i }},{{ end }}{{ $root.Release.Name }}-{{ index $ 1 }}-{{ $i }}.{{ include "ostraka.domain" $root }}:27017
+{{- range $i := until (int .Values.replicas) }}
+{{- if $i }},{{ end }}{{ $.Release.Name }}-{{ $i }}.{{ include "ostraka.domain" $ }}:27017
 {{- end }}
 {{- end }}
 
-{{- define "ostraka.configServers" -}}
-config/{{ include "ostraka.hosts" (list . "config" .Values.config.members) }}
+{{/* Each template starts with this, because Helm reports only the first error, and the values may be those of 0.8.0. */}}
+{{- define "ostraka.check" -}}
+{{- $old := pick .Values "shards" "zones" "config" "shard" "router" "rolloutStepSeconds" "serviceMonitor" | keys | sortAlpha }}
+{{- if lookup "apps/v1" "StatefulSet" .Release.Namespace (print .Release.Name "-config") }}
+{{- fail (print "This chart cannot upgrade a release with separate config servers and shards. " (include "ostraka.howToMove" .)) }}
+{{- else if $old }}
+{{- fail (print "Only the chart of 0.8.0 has these values: " (join ", " $old) ". See values.yaml. " (include "ostraka.howToMove" .)) }}
+{{- else if not (regexMatch "^[a-z][-a-z0-9]{0,39}$" .Release.Name) }}
+{{- fail "The release name must start with a letter, and have at most 40 letters, digits and hyphens." }}
+{{- end }}
 {{- end }}
 
-{{- define "ostraka.routers" -}}
-{{ include "ostraka.hosts" (list . "router" .Values.router.members) }}
+{{- define "ostraka.howToMove" -}}
+To move its data, install a release with another name, and restore a backup into it or run 'ostraka sync'. See docs/operations/kubernetes.md.
 {{- end }}
 
-{{/* Takes (list ROOT ROLE_VALUES). After an upgrade with --reuse-values, values that are new in this chart are absent. */}}
 {{- define "ostraka.pod" -}}
-{{- $values := (index . 0).Values }}
-{{- $role := index . 1 -}}
+{{- $values := .Values -}}
 enableServiceLinks: false
 imagePullSecrets: {{ toJson $values.image.pullSecrets }}
-nodeSelector: {{ merge dict ($role.nodeSelector | default dict) $values.nodeSelector | toJson }}
+nodeSelector: {{ toJson $values.nodeSelector }}
 tolerations: {{ toJson $values.tolerations }}
 {{- with $values.priorityClassName }}
 priorityClassName: {{ quote . }}
@@ -45,9 +49,15 @@ securityContext:
   seccompProfile: {type: RuntimeDefault}
 {{- end }}
 
+{{/* The pod of a tool has another name than the hosts, whose Service would otherwise select it. Takes (list ROOT TOOL). */}}
+{{- define "ostraka.toolLabels" -}}
+{{- dict "app.kubernetes.io/name" (print "ostraka-" (index . 1)) "app.kubernetes.io/instance" (index . 0).Release.Name | toJson }}
+{{- end }}
+
+{{/* Takes (list ROOT TOOL). */}}
 {{- define "ostraka.jobMetadata" -}}
-labels: {{ .Values.podLabels | default dict | toJson }}
-annotations: {{ .Values.jobAnnotations | default dict | toJson }}
+labels: {{ merge (include "ostraka.toolLabels" . | fromJson) (index . 0).Values.podLabels | toJson }}
+annotations: {{ toJson (index . 0).Values.jobAnnotations }}
 {{- end }}
 
 {{- define "ostraka.container" -}}
@@ -74,13 +84,13 @@ securityContext:
 {{- end }}
 {{- end }}
 
-{{/* Takes (list ROOT OPTIONAL). */}}
+{{/* Takes (list ROOT CONFIG_MAP OPTIONAL). */}}
 {{- define "ostraka.volumes" -}}
 {{- $root := index . 0 -}}
 - {name: tmp, emptyDir: {}}
-- {name: settings, configMap: {name: {{ $root.Release.Name }}, optional: {{ index . 1 }}}}
+- {name: settings, configMap: {name: {{ index . 1 }}}}
 {{- with $root.Values.tlsSecret }}
-- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440, optional: {{ index $ 1 }}}}
+- {name: tls, secret: {secretName: {{ quote . }}, defaultMode: 0440, optional: {{ index $ 2 }}}}
 {{- end }}
 {{- end }}
 
@@ -89,11 +99,27 @@ securityContext:
 - {name: secret, secret: {secretName: {{ (index . 0).Values.secret | quote }}, defaultMode: 0440, optional: {{ index . 1 }}}}
 {{- end }}
 
-{{/* The values that a running cluster cannot change, and the size of its volumes. */}}
+{{/* The values that a running cluster cannot change. */}}
 {{- define "ostraka.fixedValues" -}}
 TLS={{ not (empty .Values.tlsSecret) }} clusterDomain={{ .Values.clusterDomain }}
-{{- range $role := list "config" "shard" }}
-{{- range $key := list "members" "storage" "storageClass" }} {{ $role }}.{{ $key }}={{ index $.Values $role $key }}
 {{- end }}
-{{- end }}
+
+{{/* The files in /etc/ostraka that do not depend on the number of hosts. */}}
+{{- define "ostraka.settings" -}}
+server.conf: |
+  net:
+    port: 27017
+    http: {port: 28017}
+    {{- if .Values.tlsSecret }}
+    tls:
+      mode: requireTLS
+      certificateKeyFile: /tmp/server.pem
+      CAFile: /tls/ca.crt
+      allowConnectionsWithoutCertificates: true
+    {{- end }}
+  security:
+    keyFile: /tmp/keyfile
+  setParameter:
+    enableLocalhostAuthBypass: false
+{{ (.Files.Glob "files/*.sh").AsConfig }}
 {{- end }}

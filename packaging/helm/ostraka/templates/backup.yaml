@@ -1,6 +1,7 @@
+{{- include "ostraka.check" . }}
 {{- define "ostraka.backupPod" }}
 {{- $backup := .Values.backup }}
-{{- include "ostraka.pod" (list . dict) }}
+{{- include "ostraka.pod" . }}
 {{- with $backup.serviceAccountName }}
 serviceAccountName: {{ quote . }}
 {{- end }}
@@ -19,18 +20,14 @@ containers:
       {{- if .Values.tlsSecret }}
       - --tlsCAFile=/tls/ca.crt
       {{- end }}
-      {{- range $backup.extraArgs }}
-      - {{ quote . }}
-      {{- end }}
     env:
-      - {name: ROUTERS, value: {{ include "ostraka.routers" . | quote }}}
       {{- include "ostraka.archiveEnv" (list . $backup) | indent 6 }}
     resources: {{ toJson .Values.jobResources }}
     volumeMounts:
       {{- include "ostraka.mounts" . | nindent 6 }}
       {{- include "ostraka.archiveMounts" $backup | indent 6 }}
 volumes:
-  {{- include "ostraka.volumes" (list . false) | nindent 2 }}
+  {{- include "ostraka.volumes" (list . .Release.Name false) | nindent 2 }}
   {{- include "ostraka.archiveVolumes" $backup | indent 2 }}
 {{- end }}
 
@@ -43,12 +40,11 @@ volumes:
 {{- if eq (empty $backup.schedule) (empty $backup.continuous) }}
 {{- fail "Backups need either backup.schedule or backup.continuous" }}
 {{- end }}
-{{- if and $backup.to (eq $backup.to (.Values.restore | default dict).from) }}
+{{- if and $backup.to (eq $backup.to .Values.restore.from) }}
 {{- fail "A restored cluster needs a new location for its backups. Change backup.to." }}
 {{- end }}
 {{- if $backup.continuous }}
-{{- /* The pod has another name than the servers, whose Service would otherwise select it. */}}
-{{- $labels := dict "app.kubernetes.io/name" "ostraka-backup" "app.kubernetes.io/instance" .Release.Name }}
+{{- $labels := include "ostraka.toolLabels" (list . "backup") | fromJson }}
 apiVersion: apps/v1
 kind: Deployment
 metadata:
@@ -62,7 +58,7 @@ spec:
     matchLabels: {{ toJson $labels }}
   template:
     metadata:
-      labels: {{ merge dict $labels (.Values.podLabels | default dict) | toJson }}
+      labels: {{ merge dict $labels .Values.podLabels | toJson }}
       annotations: {{ toJson .Values.podAnnotations }}
     spec: {{- include "ostraka.backupPod" . | nindent 6 }}
 {{- else }}
@@ -78,9 +74,9 @@ spec:
     spec:
       backoffLimit: 2
       # A stuck backup would otherwise prevent all later ones.
-      activeDeadlineSeconds: {{ $backup.deadlineSeconds | default 86400 | int }}
+      activeDeadlineSeconds: {{ int $backup.deadlineSeconds }}
       template:
-        metadata: {{- include "ostraka.jobMetadata" . | nindent 10 }}
+        metadata: {{- include "ostraka.jobMetadata" (list . "backup") | nindent 10 }}
         spec:
           restartPolicy: Never
           {{- include "ostraka.backupPod" . | nindent 10 }}

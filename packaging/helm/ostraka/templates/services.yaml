@@ -1,4 +1,6 @@
-# Gives every server a DNS name in one domain, which one wildcard certificate covers.
+{{- include "ostraka.check" . }}
+# Gives every host a DNS name in one domain, which one wildcard certificate covers. Clients reach a router also while its
+# pod is not ready.
 apiVersion: v1
 kind: Service
 metadata:
@@ -21,9 +23,27 @@ metadata:
   annotations: {{ toJson .Values.loadBalancer.annotations }}
 spec:
   type: {{ .Values.loadBalancer.type }}
-  selector:
-    {{- include "ostraka.labels" . | nindent 4 }}
-    app.kubernetes.io/component: router
+  selector: {{- include "ostraka.labels" . | nindent 4 }}
   ports:
     - {name: balanced, port: 27017, targetPort: 27016}
+{{- end }}
+{{- if .Values.networkPolicy.enabled }}
+---
+apiVersion: networking.k8s.io/v1
+kind: NetworkPolicy
+metadata:
+  name: {{ .Release.Name }}
+  labels: {{- include "ostraka.labels" . | nindent 4 }}
+spec:
+  podSelector:
+    matchLabels: {{- include "ostraka.labels" . | nindent 6 }}
+  policyTypes: [Ingress]
+  ingress:
+    - from:
+        - podSelector:
+            matchLabels: {app.kubernetes.io/instance: {{ quote .Release.Name }}}
+            matchExpressions:
+              - {key: app.kubernetes.io/name, operator: In, values: [ostraka, ostraka-backup, ostraka-job]}
+    - from: {{ .Values.networkPolicy.clients | default (list (dict "podSelector" dict)) | toJson }}
+      ports: [{port: 27016}, {port: 27017}, {port: 28017}]
 {{- end }}

@@ -1,5 +1,6 @@
 package io.ostraka.backup.restore;
 
+import java.util.UUID;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.core.error.CommandException;
@@ -40,10 +41,14 @@ final class HostLayout {
     private final String configSet;
     private final Map<String, List<HostFile.Member>> members = new LinkedHashMap<>();
 
+    /** The hosts whose directories this restore builds. */
+    private final List<String> built;
+
     /** Takes the names of the replica sets, the config servers first. */
     HostLayout(List<String> sets, RestoredCatalog catalog, NewHosts hosts) {
         this.hosts = hosts;
         this.catalog = catalog;
+        built = new ArrayList<>(hosts.addresses());
         configSet = sets.getFirst();
         boundZones = new TreeSet<>(catalog.boundZones());
         for (String host : hosts.addresses()) {
@@ -60,6 +65,17 @@ final class HostLayout {
         List<String> order = new ArrayList<>(sets);
         order.sort(Comparator.comparingInt(set -> allowedHosts(set).size()));
         order.forEach(this::place);
+    }
+
+    /** Limits the directories to those of some hosts, unless the set is empty. Returns this layout. */
+    HostLayout only(Set<String> chosen) {
+        built.removeIf(host -> !chosen.isEmpty() && !chosen.contains(host));
+        return this;
+    }
+
+    /** Whether a replica set belongs in one of the {@link #directories}. */
+    boolean builds(String set) {
+        return built.stream().flatMap(host -> membersOn(host).stream()).anyMatch(member -> member.set().equals(set));
     }
 
     private List<String> allowedHosts(String set) {
@@ -121,7 +137,7 @@ final class HostLayout {
 
     /** Returns the names of the hosts' directories. */
     List<String> directories() {
-        return hosts.addresses().stream().map(HostLayout::directory).toList();
+        return built.stream().map(HostLayout::directory).toList();
     }
 
     private static String directory(String host) {
@@ -129,10 +145,10 @@ final class HostLayout {
     }
 
     /** Moves the restored members into the directories of their hosts, which get a new cluster ID. */
-    void arrange(Path staging) throws IOException {
-        String cluster = Ids.system().uuid().toString();
+    void arrange(Path staging, UUID clusterId) throws IOException {
+        String cluster = clusterId.toString();
         String configServers = configSet + "/" + addresses().get(configSet);
-        for (String host : hosts.addresses()) {
+        for (String host : built) {
             Path root = staging.resolve(directory(host));
             for (HostFile.Member member : membersOn(host)) {
                 Path target = HostDirectory.member(root, member.set());
@@ -147,7 +163,7 @@ final class HostLayout {
 
     List<String> startCommands(Path target, boolean secured) {
         List<String> commands = new ArrayList<>();
-        for (String host : hosts.addresses()) {
+        for (String host : built) {
             List<String> zones = hosts.zonesOf(host);
             commands.add("ostraka start --data "
                     + Reporter.quote(target.resolve(directory(host)).toString())

@@ -1,5 +1,7 @@
 package io.ostraka.backup.restore;
 
+import java.util.HashSet;
+import java.util.Set;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.transport.HostAddresses;
@@ -47,6 +49,18 @@ public record NewHosts(List<String> addresses, Map<String, List<String>> zones) 
             }
         }
         return new NewHosts(hosts, Map.copyOf(zones));
+    }
+
+    /** Returns the hosts that {@code --only} names. Without {@code --start-on}, that option names none. */
+    Set<String> select(Set<String> only) {
+        Set<String> chosen = new HashSet<>();
+        for (String name : addresses.isEmpty() ? Set.<String>of() : only) {
+            if (!addresses.contains(normalize(name))) {
+                throw new BackupException("--only must name a host of --start-on, not '" + name + "'");
+            }
+            chosen.add(normalize(name));
+        }
+        return chosen;
     }
 
     private static String normalize(String host) {

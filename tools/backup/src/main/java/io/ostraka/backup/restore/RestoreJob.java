@@ -1,5 +1,8 @@
 package io.ostraka.backup.restore;
 
+import io.ostraka.core.time.Ids;
+import java.nio.charset.StandardCharsets;
+import java.util.UUID;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.ArchiveVerifier;
 import io.ostraka.backup.archive.BackupException;
@@ -52,7 +55,7 @@ public final class RestoreJob {
     private final Archive archive;
     private final Manifest manifest;
     private final BsonTimestamp time;
-    private final List<Manifest.Part> parts;
+    private final Set<String> onlyHosts;
     private final Map<String, String> setAddresses;
     private final NewHosts startOn;
     private final StoreRestorer restorer;
@@ -64,10 +67,14 @@ public final class RestoreJob {
     private final Set<Manifest.Part> undecided = ConcurrentHashMap.newKeySet();
     private final AtomicInteger committed = new AtomicInteger();
     private final AtomicInteger aborted = new AtomicInteger();
+    private volatile List<Manifest.Part> parts;
     private volatile boolean secured;
     private volatile RestoredCatalog catalog = RestoredCatalog.EMPTY;
 
-    /** Restores the replica sets in {@code only}, or all if it is empty. {@code startOn} names hosts of {@code ostraka start}. */
+    /**
+     * {@code startOn} names hosts of {@code ostraka start}. {@code only} selects some of them, or some replica sets if there are
+     * none. If it is empty, everything is restored.
+     */
     public RestoreJob(
             Archive archive,
             RestorePoint point,
@@ -86,11 +93,13 @@ public final class RestoreJob {
             throw new BackupException(
                     "--start-on needs the backup of a sharded cluster. Move a replica set with 'ostraka sync'.");
         }
+        onlyHosts = startOn.select(only);
+        Set<String> onlySets = onlyHosts.isEmpty() ? only : Set.of();
         parts = manifest.parts().stream()
-                .filter(part -> only.isEmpty() || only.contains(part.replicaSet()))
+                .filter(part -> onlySets.isEmpty() || onlySets.contains(part.replicaSet()))
                 .toList();
         parts.forEach(part -> Manifest.checkFileName(part.replicaSet()));
-        if (parts.size() < only.size()) {
+        if (parts.size() < onlySets.size()) {
             throw new BackupException("--only must name one of "
                     + manifest.parts().stream().map(Manifest.Part::replicaSet).toList());
         }
@@ -106,6 +115,8 @@ public final class RestoreJob {
             throw new BackupException("--to must be outside the backup directory");
         }
         Optional<HostLayout> layout = startOn.addresses().isEmpty() ? Optional.empty() : Optional.of(planHosts(target));
+        layout.ifPresent(hosts -> parts =
+                parts.stream().filter(part -> hosts.builds(part.replicaSet())).toList());
         NewAddresses addresses =
                 new NewAddresses(manifest, layout.map(HostLayout::addresses).orElse(setAddresses));
         // The copy checks each file too, so none needs to be downloaded or decrypted twice.
@@ -128,7 +139,7 @@ public final class RestoreJob {
             Durable.sync(target);
             build(staging, addresses);
             if (layout.isPresent()) {
-                layout.get().arrange(staging);
+                layout.get().arrange(staging, newClusterId());
             }
             PrivateFiles.restrictTree(staging);
             if (addresses.isEmbedded()) {
@@ -159,13 +170,23 @@ public final class RestoreJob {
                         new RestoredStores(archive, restorer.point(), target.resolve(UNFINISHED), reporter);
                 Snapshot config = stores.open(parts.getFirst().shard())) {
             return new HostLayout(
-                    parts.stream().map(Manifest.Part::replicaSet).toList(), RestoredCatalog.read(config), startOn);
+                    parts.stream().map(Manifest.Part::replicaSet).toList(), RestoredCatalog.read(config), startOn).only(onlyHosts);
         } catch (BackupException e) {
             if (!existed) {
                 Files.deleteIfExists(target);
             }
             throw e;
         }
+    }
+
+    /** Hosts that are restored separately must arrive at the same ID, so theirs follows from what they have in common. */
+    private UUID newClusterId() {
+        if (onlyHosts.isEmpty()) {
+            return Ids.system().uuid();
+        }
+        List<String> sets = manifest.parts().stream().map(Manifest.Part::replicaSet).toList();
+        String restore = sets + " at " + time.getValue() + " on " + startOn.addresses();
+        return UUID.nameUUIDFromBytes(restore.getBytes(StandardCharsets.UTF_8));
     }
 
     private void reportHowToStart(Path target, Optional<HostLayout> layout, NewAddresses addresses) {
