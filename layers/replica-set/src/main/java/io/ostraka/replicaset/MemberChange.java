@@ -11,17 +11,19 @@ import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
 /**
- * A change of one replica set: first a new voter, then the preferred primary, then a removal. Each part is optional. Any
+ * A change of one replica set: first a new member, then the preferred primary, then a removal. Each part is optional. Any
  * primary can continue it, and decides from its own fresh view whether the removal is safe.
  *
  * @param minVoters the number of voters, and of caught-up voters, that the removal must not go below
+ * @param nonVoting true if the change is one of non-voting members; otherwise null
  */
 @NullMarked
 public record MemberChange(
         @Nullable String add,
         @Nullable String preferred,
         @Nullable String remove,
-        int minVoters) {
+        int minVoters,
+        @Nullable Boolean nonVoting) {
     private static final double NORMAL_PRIORITY = 1;
     private static final double PREFERRED_PRIORITY = 2;
     private static final long HANDOVER_MILLIS = 5_000;
@@ -36,8 +38,26 @@ public record MemberChange(
         FINISH
     }
 
+    public MemberChange(@Nullable String add, @Nullable String preferred, @Nullable String remove, int minVoters) {
+        this(add, preferred, remove, minVoters, null);
+    }
+
+    public static MemberChange ofNonVoters(@Nullable String add, @Nullable String remove) {
+        // The minimum keeps this from removing a member that an operator has given a vote meanwhile.
+        return new MemberChange(add, null, remove, Integer.MAX_VALUE, true);
+    }
+
+    public boolean changesVoters() {
+        return !Boolean.TRUE.equals(nonVoting);
+    }
+
+    /** Whether there is a new member that has yet to finish its initial sync. */
+    public boolean awaitsNewMember(PrimaryView view) {
+        return add != null && !(changesVoters() ? view.isCaughtUp(add) : view.isListening(add));
+    }
+
     public Action next(PrimaryView view) {
-        if (add != null && !view.isCaughtUp(add)) {
+        if (add != null && awaitsNewMember(view)) {
             return view.member(add).isEmpty() ? Action.ADD : Action.AWAIT_CATCH_UP;
         }
         // A concurrent change can have removed another voter already.
@@ -77,7 +97,7 @@ public record MemberChange(
         }
     }
 
-    private static void add(ReplicaSet set, String address, Operation operation) {
+    private void add(ReplicaSet set, String address, Operation operation) {
         if (set.monitor().probeHost(address, operation).isEmpty()) {
             throw ErrorCode.HOST_UNREACHABLE.because("The primary cannot reach the new member %s", address);
         }
@@ -86,8 +106,8 @@ public record MemberChange(
                 .filter(n -> config.member(n).isEmpty())
                 .findFirst()
                 .orElseThrow();
-        ReplicaSetConfig.Member added =
-                new ReplicaSetConfig.Member(id, address, NORMAL_PRIORITY, true, false, new BsonDocument());
+        ReplicaSetConfig.Member added = new ReplicaSetConfig.Member(
+                id, address, changesVoters() ? NORMAL_PRIORITY : 0, changesVoters(), false, new BsonDocument());
         store(
                 set,
                 config,

@@ -14,6 +14,7 @@ import java.util.UUID;
 import java.util.stream.Collectors;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The members of a replica set, as its primary has just found them.
@@ -42,8 +43,18 @@ public record PrimaryView(String primary, String group, long term, int version, 
      * @param votes whether it is a voter of the Raft group, which a new member is only after its initial sync
      * @param caughtUp whether it is a voter that has applied, within two seconds, all that the primary had applied
      * @param silenceMillis the time since its last reply
+     * @param listens true for a non-voting member of the Raft group, which a new one is only after its initial sync; otherwise null
      */
-    public record Entry(String address, boolean votes, boolean caughtUp, long silenceMillis) {}
+    public record Entry(
+            String address,
+            boolean votes,
+            boolean caughtUp,
+            long silenceMillis,
+            @Nullable Boolean listens) {
+        public Entry(String address, boolean votes, boolean caughtUp, long silenceMillis) {
+            this(address, votes, caughtUp, silenceMillis, null);
+        }
+    }
 
     /**
      * What a host needs beside the view to judge the data of a member. Reports to the config servers omit it.
@@ -114,7 +125,10 @@ public record PrimaryView(String primary, String group, long term, int version, 
                                         || (members.containsKey(address)
                                                 && members.get(address).votes()),
                                 known.member(id).filter(applied::contains).isPresent(),
-                                silence.getOrDefault(id, UNKNOWN))));
+                                silence.getOrDefault(id, UNKNOWN),
+                                group.stream().anyMatch(member -> member.id().equals(id) && !member.votes())
+                                        ? Boolean.TRUE
+                                        : null)));
         checkPrimary(set, term);
         return new PrimaryView(
                 set.configuredAddress(),
@@ -160,6 +174,13 @@ public record PrimaryView(String primary, String group, long term, int version, 
 
     public boolean isCaughtUp(String address) {
         return member(address).filter(Entry::caughtUp).isPresent();
+    }
+
+    /** Whether a non-voting member has finished its initial sync. It may lag by any amount. */
+    public boolean isListening(String address) {
+        return member(address)
+                .filter(member -> Boolean.TRUE.equals(member.listens()))
+                .isPresent();
     }
 
     public int voters() {

@@ -151,6 +151,12 @@ final class ClusterInit {
         if (file.cluster() != null && !file.initializing()) {
             throw ErrorCode.ALREADY_INITIALIZED.because("Host %s already belongs to a cluster.", file.address());
         }
+        Optional<String> option = HostProfile.OMITTED.over(file.profile()).placementOption();
+        if (option.isPresent()) {
+            throw ErrorCode.INVALID_OPTIONS.because(
+                    "Host %s has %s, so it can only join a cluster. Run init on another host.",
+                    file.address(), option.get());
+        }
         if (host.settings().process().security().authorization() && credentials.isEmpty()) {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Host %s has access control, so init needs --rootPasswordFile.", file.address());

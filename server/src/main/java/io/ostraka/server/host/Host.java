@@ -22,6 +22,7 @@ import io.ostraka.server.process.RoleOptions;
 import io.ostraka.server.process.RouterProcess;
 import io.ostraka.server.process.ServerGroup;
 import io.ostraka.server.process.StartParameters;
+import io.ostraka.server.process.StartRefused;
 import io.ostraka.server.process.Version;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostProfile;
@@ -140,6 +141,11 @@ public final class Host implements AutoCloseable {
     }
 
     private void open() {
+        HostFile stored = directory.file();
+        Optional<String> conflict = settings.profile().conflictWith(HostProfile.OMITTED.over(stored.profile()));
+        if (stored.cluster() != null && conflict.isPresent()) {
+            throw new StartRefused("Host " + stored.address() + " cannot start with these options. " + conflict.get());
+        }
         directory.update(file -> file.given(settings.profile()));
         HostParameters.Started<?> tried = HostParameters.tryOnMember(settings, servers.resources());
         memberParameters = tried.parameters();
@@ -321,7 +327,10 @@ public final class Host implements AutoCloseable {
                 kept.list(),
                 room.spareBytes(),
                 room.takenAddresses(),
-                new HostReport.Details(settings.profile().over(file.requested()), problems.list()));
+                // A config server that has lost this host's document must not make it a voting one.
+                new HostReport.Details(
+                        settings.profile().over(file.requested()).over(HostProfile.ofVotes(profile.votes())),
+                        problems.list()));
     }
 
     /** Stores the cluster and the new members before any of them starts. */

@@ -4,6 +4,7 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
+import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.HybridClock;
 import io.ostraka.core.operation.Operation;
@@ -122,6 +123,9 @@ final class Peers implements AutoCloseable {
         List<String> members = ReplicaSetClient.hostsOf(configServers);
         String primary = members.contains(lastPrimary) ? lastPrimary : findPrimary(members, operation);
         lastPrimary = "";
+        if (report.cluster() == null) {
+            report.requested().placementOption().ifPresent(option -> checkRelease(primary, option, operation));
+        }
         long timeout = report.cluster() == null ? REPORT_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
         try {
             HostOrders orders = Records.decode(HostOrders.class, call(client, primary, command, timeout, operation));
@@ -132,6 +136,15 @@ final class Peers implements AutoCloseable {
                 foreignPrimary = primary;
             }
             throw e;
+        }
+    }
+
+    /** A config server of the previous release would ignore an option, and admit an ordinary host. */
+    private void checkRelease(String primary, String option, Operation operation) {
+        BsonDocument status =
+                call(client, primary, new BsonDocument("serverStatus", new BsonInt32(1)), TIMEOUT_MILLIS, operation);
+        if (status.getDocument("ostraka").getString("version").getValue().equals(DataFormat.FLOOR_RELEASE)) {
+            DataFormat.HOST_PLACEMENT.require(option, DataFormat.FLOOR);
         }
     }
 

@@ -69,6 +69,9 @@ final class ConfigPrinter {
             if (host.profile().shards() != null) {
                 put(root, "host.shards", host.profile().shardsOrDefault());
             }
+            if (host.profile().votes() != null) {
+                put(root, "host.votes", host.profile().isVoting() ? 1 : 0);
+            }
         });
         put(root, "net.maxIncomingConnections", settings.maxConns());
         put(root, "processManagement.fork", settings.fork());

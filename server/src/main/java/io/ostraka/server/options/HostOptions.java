@@ -12,6 +12,7 @@ import java.util.List;
 import java.util.Locale;
 import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * The validated options of {@code ostraka start}.
@@ -21,7 +22,7 @@ import org.jspecify.annotations.NullMarked;
 @NullMarked
 public record HostOptions(String address, List<String> join, HostProfile profile) {
     /** The file keys of the options that a host remembers. */
-    static final List<String> REMEMBERED = List.of("host.locality", "host.zones", "host.shards");
+    static final List<String> REMEMBERED = List.of("host.locality", "host.zones", "host.shards", "host.votes");
 
     private static final int MAX_PORT = 65_535;
 
@@ -60,13 +61,20 @@ public record HostOptions(String address, List<String> join, HostProfile profile
         if (given.value("zones").isPresent()) {
             zones = given.values("zones").equals(List.of("")) ? List.of() : list(given, "zones");
         }
-        Integer shards = null;
-        if (given.value("shards").isPresent()) {
-            shards = given.values("shards").equals(List.of(""))
-                    ? HostProfile.DEFAULT_SHARDS
-                    : given.number("shards", HostProfile.DEFAULT_SHARDS, 0, HostRow.MAX_MEMBERS - 1);
+        Integer votes = number(given, "votes", 1, 1);
+        boolean voting = votes == null || votes > 0;
+        Integer shards = number(given, "shards", voting ? HostProfile.DEFAULT_SHARDS : 0, HostRow.MAX_MEMBERS - 1);
+        if (!voting && shards != null && shards > 0) {
+            throw new OptionError("A host with --votes 0 asks for no shard. Omit --shards.");
         }
-        return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards);
+        return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards, votes);
+    }
+
+    private static @Nullable Integer number(Given given, String flag, int ifEmpty, int max) {
+        if (given.value(flag).isEmpty()) {
+            return null;
+        }
+        return given.values(flag).equals(List.of("")) ? ifEmpty : given.number(flag, ifEmpty, 0, max);
     }
 
     /** Returns the checked addresses that an option lists. */

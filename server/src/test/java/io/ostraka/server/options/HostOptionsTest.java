@@ -56,6 +56,8 @@ class HostOptionsTest {
             --auth                                             | needs --keyFile
             --port 65530                                       | 19 ports above
             --shards 19                                        | from 0 to 18
+            --votes 2                                          | from 0 to 1
+            --votes 0 --shards 1                               | asks for no shard
             --replSet a                                        | Unrecognised option
             """)
     void unusableOptionsAreRejected(String arguments, String message) {

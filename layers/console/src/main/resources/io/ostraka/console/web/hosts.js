@@ -23,11 +23,12 @@ function localityRow({ name, ifLost, withoutSurvivor }, { preferredLocality, maj
   ]);
 }
 
-function hostRow({ host, state, reachable, locality, zones, version, members }) {
+function hostRow({ host, state, reachable, locality, zones, votes, version, members }) {
   return keyed(host, [
     row(
       memberLink(host),
       badge(state, HOST_TONES[state]),
+      votes === 0 && badge("non-voting", "muted"),
       state === "draining" && !reachable && badge("away", "critical"),
     ),
     [locality, ...zones.map((zone) => `zone ${zone}`)].filter(Boolean).join(", "),

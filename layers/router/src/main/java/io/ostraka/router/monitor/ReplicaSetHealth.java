@@ -32,17 +32,46 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
         Optional<String> primary = probe.primary(shard);
         Optional<Long> latest = primary.flatMap(host -> probe.call(host, "admin", new Document("hello", 1)))
                 .map(ReplicaSetHealth::lastWrite);
-        return new ReplicaSetHealth(
-                shard, primary, probe.parallel(hosts(probe, shard, primary), host -> member(probe, host, latest)));
+        List<Document> members = probe.parallel(hosts(probe, shard, primary), host -> member(probe, host, latest));
+        markNonVoters(probe, primary, members);
+        return new ReplicaSetHealth(shard, primary, members);
+    }
+
+    /** Adds {@code votes: 0} to the members that do not vote, as the primary or else any other member knows them. */
+    private static void markNonVoters(ClusterProbe probe, Optional<String> primary, List<Document> members) {
+        List<String> sources = new ArrayList<>(primary.stream().toList());
+        for (Document member : members) {
+            if (!member.containsKey("error")) {
+                sources.add(member.getString("host"));
+            }
+        }
+        for (String source : sources) {
+            List<BsonDocument> configured = configuredMembers(probe, source);
+            for (BsonDocument each : configured) {
+                for (Document member : members) {
+                    if (number(each, "votes") == 0 && text(each, "host").equals(member.getString("host"))) {
+                        member.append("votes", 0);
+                    }
+                }
+            }
+            if (!configured.isEmpty()) {
+                return;
+            }
+        }
+    }
+
+    private static List<BsonDocument> configuredMembers(ClusterProbe probe, String host) {
+        return probe.call(host, "admin", new Document("replSetGetConfig", 1))
+                .map(reply -> list(section(reply, "config"), "members"))
+                .orElse(List.of());
     }
 
     static Set<String> hosts(ClusterProbe probe, ShardId shard, Optional<String> primary) {
         Set<String> hosts = new TreeSet<>(probe.hosts(shard));
         // Connection strings omit hidden members.
-        primary.flatMap(host -> probe.call(host, "admin", new Document("replSetGetConfig", 1)))
-                .ifPresent(reply -> list(section(reply, "config"), "members").stream()
-                        .filter(member -> flag(member, "hidden"))
-                        .forEach(member -> hosts.add(text(member, "host"))));
+        primary.ifPresent(host -> configuredMembers(probe, host).stream()
+                .filter(member -> flag(member, "hidden"))
+                .forEach(member -> hosts.add(text(member, "host"))));
         return hosts;
     }
 
@@ -108,9 +137,13 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                 .toList();
     }
 
-    /** Whether most members would run if so many of those that are down were started. */
+    /** Whether most voters would run if so many of those that are down were started. */
     boolean hasMajorityWith(long started) {
-        return 2 * (members.size() - down().size() + started) > members.size();
+        List<Document> voters =
+                members.stream().filter(member -> member.get("votes", 1) > 0).toList();
+        long running =
+                voters.stream().filter(member -> !member.containsKey("error")).count();
+        return 2 * (running + started) > voters.size();
     }
 
     /** Reports a missing primary or member of a replica set of {@code mongod} processes. {@link HostOutages} does so for hosts. */

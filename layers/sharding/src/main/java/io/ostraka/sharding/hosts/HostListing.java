@@ -9,7 +9,6 @@ import java.util.ArrayList;
 import java.util.Collections;
 import java.util.Comparator;
 import java.util.List;
-import java.util.Locale;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
@@ -77,7 +76,7 @@ public final class HostListing {
         Document placement = new Document("voters", state.placement().voters())
                 .append("preferredLocality", state.placement().preferredLocality());
         for (ManagedSet set : sets) {
-            String majority = localities.majority(set.members()).orElse("");
+            String majority = localities.majority(state.voters(set)).orElse("");
             if (set.config() && !majority.isEmpty()) {
                 placement.append("majorityLocality", majority);
             }
@@ -92,6 +91,7 @@ public final class HostListing {
         if (placement.hasPreferredLocality()
                 && state.hosts().stream()
                         .noneMatch(host -> !host.isRemoved()
+                                && host.isVoting()
                                 && placement.prefers(host.row().locality()))) {
             problem(
                     "preferredLocalityWithoutHosts",
@@ -103,10 +103,10 @@ public final class HostListing {
         Map<String, List<String>> majorities = new TreeMap<>();
         for (ManagedSet set : sets) {
             // A replica set with fewer than three voters has a problem of its own.
-            if (set.members().size() >= HostPlacement.MIN_VOTERS
+            if (state.voters(set).size() >= HostPlacement.MIN_VOTERS
                     && Collections.disjoint(set.zones(), state.boundZones())) {
                 localities
-                        .majority(set.members())
+                        .majority(state.voters(set))
                         .ifPresent(locality -> majorities
                                 .computeIfAbsent(locality, _ -> new ArrayList<>())
                                 .add(set.name()));
@@ -156,7 +156,8 @@ public final class HostListing {
                 && state.view(set)
                         .filter(view -> view.caughtUp() == view.voters()
                                 && new SetPlanner(state, loads, localities, set, view).isPlaced())
-                        .isPresent();
+                        .isPresent()
+                && new NonVoterPlanner(state, loads, set).isPlaced();
     }
 
     private Document describe(Host host) {
@@ -184,6 +185,9 @@ public final class HostListing {
                     "It gets no new members. See docs/runbooks/full-disk.md.",
                     LIST);
         }
+        if (host.isUp() && host.isActive() && !host.isVoting()) {
+            reportMissingNonVoters(host, held);
+        }
         for (HostReport.Local member : host.members()) {
             if (host.isUp() && member.error() != null) {
                 problem(
@@ -201,6 +205,7 @@ public final class HostListing {
                 .append("locality", row.locality())
                 .append("zones", row.zones())
                 .append("shards", row.shards())
+                .append("votes", row.isVoting() ? 1 : 0)
                 .append(
                         "members",
                         held.stream()
@@ -222,6 +227,28 @@ public final class HostListing {
                         host.kept().stream().map(HostReport.Kept::directory).toList());
     }
 
+    private void reportMissingNonVoters(Host host, List<ManagedSet> held) {
+        List<String> missing = new ArrayList<>();
+        for (ManagedSet set : sets) {
+            if (!set.config()
+                    && set.state() == State.ACTIVE
+                    && !held.contains(set)
+                    && state.isInZone(set, host)
+                    && !loads.hasRoom(host, set)) {
+                missing.add(set.name());
+            }
+        }
+        if (!missing.isEmpty()) {
+            problem(
+                    "nonVotingHostIncomplete",
+                    host.address() + " has no room for a member of " + String.join(", ", missing),
+                    loads.hasFreePort(host)
+                            ? "Its disk has too little free space for a copy."
+                            : "All of its " + HostRow.MAX_MEMBERS + " ports for members are in use.",
+                    LIST);
+        }
+    }
+
     /** Returns the replica sets that have replaced a member of this host, which has not set its files aside yet. */
     private static List<String> formerMembers(Host host, List<ManagedSet> held) {
         List<String> former = new ArrayList<>();
@@ -238,8 +265,10 @@ public final class HostListing {
     /** Offers a removal only if that can complete. */
     private void reportAway(HostRow host, List<ManagedSet> held) {
         String title = "Host " + host.address() + " is away";
-        if (held.stream()
-                .anyMatch(set -> set.step() == null && replacements(set, host).isEmpty())) {
+        if (host.isVoting()
+                && held.stream()
+                        .anyMatch(set ->
+                                set.step() == null && replacements(set, host).isEmpty())) {
             problem(
                     "hostAway",
                     title,
@@ -249,12 +278,18 @@ public final class HostListing {
                     LIST);
             return;
         }
-        String detail = held.isEmpty()
-                ? "It has no members any more. Start it, or remove it."
-                : state.isMassOutage()
-                        ? "No member is rebuilt while over a third of the hosts are away. Start them, or remove those that are lost."
-                        : "Its members are rebuilt on other hosts after " + state.replaceAfterMillis() / 1_000
-                                + " seconds. Start it, or remove it if it is lost.";
+        String detail;
+        if (held.isEmpty()) {
+            detail = "It has no members any more. Start it, or remove it.";
+        } else if (!host.isVoting()) {
+            detail = "Its members do not vote, so no write depends on it. Start it, or remove it if it is lost.";
+        } else if (state.isMassOutage()) {
+            detail =
+                    "No member is rebuilt while over a third of the hosts are away. Start them, or remove those that are lost.";
+        } else {
+            detail = "Its members are rebuilt on other hosts after " + state.replaceAfterMillis() / 1_000
+                    + " seconds. Start it, or remove it if it is lost.";
+        }
         List<String> blockers = blockers(host);
         problem(
                 "hostAway",
@@ -311,7 +346,7 @@ public final class HostListing {
         Optional<String> blocker = state.leading(set).map(HostReport.Leading::blocker);
         ManagedSet.Step step = set.step();
         if (step != null) {
-            Document move = new Document("reason", step.reason().name().toLowerCase(Locale.ROOT));
+            Document move = new Document("reason", step.reason().label());
             Optional.ofNullable(step.change().remove()).ifPresent(from -> move.append("from", from));
             set.joining().ifPresent(to -> move.append("to", to));
             blocker.ifPresent(reason -> move.append("blockedBy", reason));
@@ -325,7 +360,7 @@ public final class HostListing {
         Optional.ofNullable(rejections.get(set.name()))
                 .filter(_ -> set.state() == State.READY)
                 .ifPresent(reason -> problem("shardNotAdded", set.name() + " cannot become a shard yet", reason, LIST));
-        List<String> outside = set.members().stream()
+        List<String> outside = state.voters(set).stream()
                 .filter(member -> state.hostOf(member)
                         .filter(host -> !state.isInZone(set, host))
                         .isPresent())
@@ -364,7 +399,7 @@ public final class HostListing {
     private boolean lacksHosts(ManagedSet set, int voters) {
         return set.state() == State.ACTIVE
                 && set.step() == null
-                && set.members().size() < voters
+                && state.voters(set).size() < voters
                 && state.view(set)
                         .filter(view -> !new SetPlanner(state, loads, localities, set, view).canGrow())
                         .isPresent();
@@ -414,6 +449,9 @@ public final class HostListing {
         if (set.step() != null) {
             return Optional.ofNullable(primary.blocker()).map(reason -> set.name() + ": " + reason + ".");
         }
+        if (!host.isVoting() && state.voters(set).stream().noneMatch(member -> state.isOn(member, host))) {
+            return Optional.empty();
+        }
         if (loads.candidates(set).isEmpty()) {
             return Optional.of(set.name() + " needs another running host"
                     + (set.zones().isEmpty() ? "" : " in the zones " + set.zones()) + " with room for a member.");
@@ -423,7 +461,7 @@ public final class HostListing {
                     set.name() + " needs another running host in the locality '" + host.locality()
                             + "', so that no locality has three of its four voters. To give that up, set voters to 3 in the cluster parameter placement.");
         }
-        return set.members().stream()
+        return state.voters(set).stream()
                 .filter(member -> !state.isOn(member, host)
                         && state.hostOf(member).isPresent()
                         && !primary.view().isCaughtUp(member))

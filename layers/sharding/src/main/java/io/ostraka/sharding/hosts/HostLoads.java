@@ -93,6 +93,13 @@ final class HostLoads {
         return usedPorts.getOrDefault(host.address(), 0) < HostRow.MAX_MEMBERS;
     }
 
+    /** Whether a host has the port and the disk space for a member of a replica set. */
+    boolean hasRoom(Host host, ManagedSet set) {
+        return hasFreePort(host)
+                && host.hasRoomFor(
+                        state.leading(set).map(HostReport.Leading::bytes).orElse(0L));
+    }
+
     String freeAddress(Host host) {
         return HostRow.memberAddresses(host.address()).stream()
                 .filter(address -> !usedAddresses.contains(address))
@@ -128,16 +135,23 @@ final class HostLoads {
         return homes.getOrDefault(host.address(), 0) < host.row().shards();
     }
 
-    /** Returns the hosts that could take a member of a replica set, now or after their current copy. */
+    /** Returns the hosts that could take a voter of a replica set, now or after their current copy. */
     List<Host> candidates(ManagedSet set) {
+        return candidates(set, /* voting= */ true);
+    }
+
+    List<Host> nonVotingCandidates(ManagedSet set) {
+        return candidates(set, /* voting= */ false);
+    }
+
+    private List<Host> candidates(ManagedSet set, boolean voting) {
         Set<String> holders = set.assigned().stream()
                 .flatMap(member -> state.hostOf(member).stream())
                 .map(Host::address)
                 .collect(Collectors.toSet());
         return state.hosts().stream()
-                .filter(host -> host.isUp() && host.isActive() && state.isInZone(set, host) && hasFreePort(host))
-                .filter(host -> host.hasRoomFor(
-                        state.leading(set).map(HostReport.Leading::bytes).orElse(0L)))
+                .filter(host -> host.isVoting() == voting)
+                .filter(host -> host.isUp() && host.isActive() && state.isInZone(set, host) && hasRoom(host, set))
                 .filter(host -> !holders.contains(host.address())
                         && host.members().stream()
                                 .noneMatch(member -> member.set().equals(set.name())))

@@ -39,14 +39,39 @@ public final class HostPlanner {
         HostPlanner planner = new HostPlanner(state);
         planner.addShards(formerNames);
         boolean massOutage = state.isMassOutage();
+        planner.makeWayForRepairs(massOutage);
         planner.planEach((set, each) -> each.repair(massOutage)
                 .or(() -> Optional.of(set.withState(State.READY))
                         .filter(_ -> set.state() == State.GROWING && !each.canGrow())));
-        planner.planEach((_, each) -> each.evacuate());
+        planner.planEach((set, each) -> each.evacuate().or(planner.nonVoters(set)::evacuate));
         boolean unsettled = massOutage || state.expectsRepairs();
         planner.planEach((set, each) -> unsettled || set.state() != State.ACTIVE ? Optional.empty() : each.improve());
+        planner.planEach((set, _) -> planner.nonVoters(set).grow());
         Set<ManagedSet> stored = Set.copyOf(state.sets());
         return planner.sets.stream().filter(set -> !stored.contains(set)).toList();
+    }
+
+    private NonVoterPlanner nonVoters(ManagedSet set) {
+        return new NonVoterPlanner(state, loads, set);
+    }
+
+    /** A replica set takes one step at a time, and the copy to a non-voting member must not delay a repair. */
+    private void makeWayForRepairs(boolean massOutage) {
+        sets.replaceAll(set -> {
+            PrimaryView view = state.view(set).orElse(null);
+            if (view == null) {
+                return set;
+            }
+            ManagedSet cancelled = nonVoters(set).cancel(view).orElse(null);
+            if (cancelled == null
+                    || new SetPlanner(state, loads, localities, set, view)
+                            .repair(massOutage)
+                            .isEmpty()) {
+                return set;
+            }
+            loads.replace(set, cancelled);
+            return cancelled;
+        });
     }
 
     private void planEach(BiFunction<ManagedSet, SetPlanner, Optional<ManagedSet>> rule) {
@@ -62,7 +87,7 @@ public final class HostPlanner {
     /** Counts the shards of absent hosts but not their requests, so a replacement for a lost host adds no shard. */
     private void addShards(Set<String> formerNames) {
         List<Host> present = state.hosts().stream()
-                .filter(host -> host.isUp() && host.isActive() && host.metNewest())
+                .filter(host -> host.isUp() && host.isActive() && host.isVoting() && host.metNewest())
                 .toList();
         Set<String> known = sets.stream().map(ManagedSet::name).collect(Collectors.toSet());
         // After a restore, a shard is recorded only once its host has joined and it has a primary.

@@ -1,25 +1,36 @@
 package io.ostraka.sharding.hosts;
 
+import io.ostraka.core.format.DataFormat;
 import java.util.List;
 import java.util.Objects;
+import java.util.Optional;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** The options {@code --locality}, {@code --zones} and {@code --shards} of a host. An omitted one is null. */
+/** The options that a host remembers: {@code --locality}, {@code --zones}, {@code --shards} and {@code --votes}. An omitted one is null. */
 @NullMarked
 public record HostProfile(
         @Nullable String locality,
         @Nullable List<String> zones,
-        @Nullable Integer shards) {
+        @Nullable Integer shards,
+        @Nullable Integer votes) {
     public static final HostProfile OMITTED = new HostProfile(null, null, null);
     public static final int DEFAULT_SHARDS = 1;
 
+    public HostProfile(@Nullable String locality, @Nullable List<String> zones, @Nullable Integer shards) {
+        this(locality, zones, shards, null);
+    }
+
     public static HostProfile of(HostRow row) {
-        return new HostProfile(row.locality(), row.zones(), row.shards());
+        return new HostProfile(row.locality(), row.zones(), row.shards(), row.isVoting() ? 1 : 0);
     }
 
     public static HostProfile ofShards(int shards) {
         return new HostProfile(null, null, shards);
+    }
+
+    public static HostProfile ofVotes(@Nullable Integer votes) {
+        return new HostProfile(null, null, null, votes);
     }
 
     /** Returns these options, with those of {@code earlier} in place of the omitted ones. */
@@ -30,7 +41,8 @@ public record HostProfile(
         return new HostProfile(
                 locality == null ? earlier.locality : locality,
                 zones == null ? earlier.zones : zones,
-                shards == null ? earlier.shards : shards);
+                shards == null ? earlier.shards : shards,
+                votes == null ? earlier.votes : votes);
     }
 
     public String localityOrDefault() {
@@ -42,6 +54,28 @@ public record HostProfile(
     }
 
     public int shardsOrDefault() {
-        return Objects.requireNonNullElse(shards, DEFAULT_SHARDS);
+        return isVoting() ? Objects.requireNonNullElse(shards, DEFAULT_SHARDS) : 0;
+    }
+
+    public boolean isVoting() {
+        return votes == null || votes > 0;
+    }
+
+    /** Returns an option that only a host which joins a cluster of {@link DataFormat#HOST_PLACEMENT} can have. */
+    public Optional<String> placementOption() {
+        return isVoting() ? Optional.empty() : Optional.of("--votes 0");
+    }
+
+    /** Returns why a host that has joined with the options {@code stored} cannot take these. */
+    public Optional<String> conflictWith(HostProfile stored) {
+        if (votes != null && isVoting() != stored.isVoting()) {
+            return Optional.of(
+                    "It has joined with --votes " + (stored.isVoting() ? 1 : 0)
+                            + ", which cannot change. Omit --votes, or complete removeHost and then start it with an empty directory.");
+        }
+        if (!stored.isVoting() && shards != null && shards > 0) {
+            return Optional.of("A host with --votes 0 asks for no shard. Omit --shards.");
+        }
+        return Optional.empty();
     }
 }

@@ -102,6 +102,10 @@ public record HostReport(
     /** The directory of a former member, and why it is still there. */
     public record Kept(String set, String directory, String reason) {}
 
+    public HostProfile requested() {
+        return details == null ? HostProfile.OMITTED : details.requested();
+    }
+
     /** Returns the options that the cluster must store. What it has stored outranks what an older copy of the host remembers. */
     public HostProfile profile(@Nullable HostProfile stored) {
         HostProfile remembered = new HostProfile(locality, zones, shards);

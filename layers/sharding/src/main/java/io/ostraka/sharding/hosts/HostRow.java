@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.codecs.pojo.annotations.BsonId;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document of {@code config.hosts}.
@@ -13,6 +14,7 @@ import org.jspecify.annotations.NullMarked;
  * @param hostId changes when the host's directory is emptied
  * @param cluster the ID that {@code ostraka init} or a restore has given to the hosts
  * @param shards the number of shards that the host asks for
+ * @param votes 0 if its members do not vote; otherwise null
  */
 @NullMarked
 public record HostRow(
@@ -22,7 +24,8 @@ public record HostRow(
         String locality,
         List<String> zones,
         int shards,
-        State state) {
+        State state,
+        @Nullable Integer votes) {
     public static final String COLLECTION = "hosts";
     public static final int MAX_MEMBERS = 19;
 
@@ -33,8 +36,24 @@ public record HostRow(
         REMOVED
     }
 
+    public static HostRow of(String address, String hostId, String cluster, HostProfile profile, State state) {
+        return new HostRow(
+                address,
+                hostId,
+                cluster,
+                profile.localityOrDefault(),
+                profile.zonesOrDefault(),
+                profile.shardsOrDefault(),
+                state,
+                profile.isVoting() ? null : profile.votes());
+    }
+
     public HostRow with(State next) {
-        return new HostRow(address, hostId, cluster, locality, zones, shards, next);
+        return of(address, hostId, cluster, HostProfile.of(this), next);
+    }
+
+    public boolean isVoting() {
+        return votes == null;
     }
 
     /** Returns the addresses at which the members of a host can listen. */

@@ -47,6 +47,10 @@ public final class HostsState {
             return row.state() == HostRow.State.ACTIVE;
         }
 
+        boolean isVoting() {
+            return row.isVoting();
+        }
+
         boolean isRemoved() {
             return row.state() == HostRow.State.REMOVED;
         }
@@ -205,6 +209,26 @@ public final class HostsState {
         return Optional.ofNullable(byMember.get(member));
     }
 
+    /** Whether a member is on a host with {@code --votes 0}, and no operator has given it a vote, as in a forced reconfiguration. */
+    boolean isNonVoter(ManagedSet set, String member) {
+        Host host = byMember.get(member);
+        return host != null
+                && !host.isVoting()
+                && view(set)
+                        .flatMap(view -> view.member(member))
+                        .filter(PrimaryView.Entry::votes)
+                        .isEmpty();
+    }
+
+    /** Returns the members of a replica set, except the non-voting ones on hosts. */
+    List<String> voters(ManagedSet set) {
+        return voters(set, set.members());
+    }
+
+    List<String> voters(ManagedSet set, List<String> members) {
+        return members.stream().filter(member -> !isNonVoter(set, member)).toList();
+    }
+
     boolean isOn(String member, HostRow host) {
         return hostOf(member)
                 .filter(found -> found.address().equals(host.address()))
@@ -270,9 +294,11 @@ public final class HostsState {
                 && local(set, member).filter(HostReport.Local::failedEntry).isEmpty();
     }
 
-    /** Whether over a third of the hosts are away. A host without members, or one that is being removed, is not missed. */
+    /** Whether over a third of the voting hosts are away. A host without members, or one that is being removed, is not missed. */
     boolean isMassOutage() {
-        List<Host> active = hosts.values().stream().filter(Host::isActive).toList();
+        List<Host> active = hosts.values().stream()
+                .filter(host -> host.isActive() && host.isVoting())
+                .toList();
         long up = active.stream().filter(Host::isUp).count();
         long away = active.stream()
                 .filter(host -> !host.isUp() && !setsOn(host.row()).isEmpty())
@@ -280,10 +306,11 @@ public final class HostsState {
         return 3 * away > up + away;
     }
 
-    /** Whether a host with members has been away for less than the time after which they are rebuilt. */
+    /** Whether a host with voters has been away for less than the time after which they are rebuilt. */
     boolean expectsRepairs() {
         return hosts.values().stream()
                 .anyMatch(host -> !host.isUp()
+                        && host.isVoting()
                         && host.silenceMillis() < replaceAfterMillis
                         && !setsOn(host.row()).isEmpty());
     }

@@ -13,7 +13,7 @@ import java.util.TreeSet;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
-/** Rates how the members of a replica set are spread over localities. Immutable. */
+/** Rates how the voters of a replica set are spread over localities. Immutable. */
 @NullMarked
 final class Localities {
     /**
@@ -131,7 +131,7 @@ final class Localities {
 
     /** Returns the candidates that may take the place of a member. */
     List<Host> replacements(ManagedSet set, List<Host> candidates, @Nullable String leaving) {
-        List<String> members = set.members().stream()
+        List<String> members = state.voters(set).stream()
                 .filter(member -> state.hostOf(member).isPresent())
                 .toList();
         return candidates.stream()

@@ -52,11 +52,11 @@ public record LocalityLoss(String locality, Outcome outcome, List<String> replic
         }
     }
 
-    /** Returns the outcome for each locality by name, or nothing if no host names one. */
+    /** Returns the outcome for each locality of the voting hosts by name, or nothing if they name none. */
     public static List<LocalityLoss> of(HostsState state) {
         Set<String> names = new TreeSet<>();
         for (Host host : state.hosts()) {
-            if (!host.isRemoved()) {
+            if (!host.isRemoved() && host.isVoting()) {
                 names.add(host.row().locality());
             }
         }
@@ -103,7 +103,7 @@ public record LocalityLoss(String locality, Outcome outcome, List<String> replic
         List<String> survivors = new ArrayList<>(surviving);
         Outcome outcome = Outcome.of(voters.size(), survivors.size());
         ManagedSet.Step step = set.step();
-        if (step == null) {
+        if (step == null || !step.change().changesVoters()) {
             return outcome;
         }
         String added = step.change().add();
@@ -122,7 +122,7 @@ public record LocalityLoss(String locality, Outcome outcome, List<String> replic
     private static List<String> voters(HostsState state, ManagedSet set) {
         PrimaryView view = state.view(set).orElse(null);
         if (view == null) {
-            return set.members();
+            return state.voters(set);
         }
         return view.members().stream()
                 .filter(PrimaryView.Entry::votes)

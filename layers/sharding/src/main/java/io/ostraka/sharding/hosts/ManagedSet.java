@@ -2,6 +2,7 @@ package io.ostraka.sharding.hosts;
 
 import io.ostraka.replicaset.MemberChange;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.stream.Stream;
 import org.bson.codecs.pojo.annotations.BsonId;
@@ -53,9 +54,14 @@ public record ManagedSet(
         CANCELLED,
         DRAIN,
         ZONE,
+        NON_VOTER,
         LOCALITY,
         HOME,
-        BALANCE
+        BALANCE;
+
+        String label() {
+            return this == NON_VOTER ? "nonVoter" : name().toLowerCase(Locale.ROOT);
+        }
     }
 
     /** The one change that a replica set is making. */

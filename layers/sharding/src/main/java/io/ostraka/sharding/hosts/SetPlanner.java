@@ -17,7 +17,7 @@ import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
-/** Chooses the next step of one replica set that has a primary and no step. */
+/** Chooses the next step for the voters of one replica set that has a primary and no step. */
 @NullMarked
 final class SetPlanner {
     private final HostsState state;
@@ -27,7 +27,7 @@ final class SetPlanner {
     private final ManagedSet set;
     private final PrimaryView view;
 
-    /** The members that run on hosts. Those that an operator has added elsewhere are left alone. */
+    /** The voters that run on hosts. Those that an operator has added elsewhere are left alone. */
     private final List<String> members;
 
     private final List<Host> candidates;
@@ -39,7 +39,7 @@ final class SetPlanner {
         voters = state.placement().voters();
         this.set = set;
         this.view = view;
-        members = set.members().stream()
+        members = state.voters(set).stream()
                 .filter(member -> state.hostOf(member).isPresent())
                 .toList();
         candidates = loads.candidates(set);
@@ -87,7 +87,7 @@ final class SetPlanner {
     }
 
     private Optional<Reason> misplaced(String member) {
-        return !host(member).isActive()
+        return !host(member).isActive() || !host(member).isVoting()
                 ? Optional.of(Reason.DRAIN)
                 : state.isInZone(set, host(member)) ? Optional.empty() : Optional.of(Reason.ZONE);
     }
@@ -241,7 +241,7 @@ final class SetPlanner {
     }
 
     private int minVoters() {
-        return Math.min(voters, view.members().size());
+        return Math.min(voters, state.voters(set).size());
     }
 
     private boolean isHome(String member) {

@@ -107,7 +107,7 @@ record StepProgress(HostsState state) {
         }
         String added = change.add();
         String removed = change.remove();
-        if (added != null && !primary.view().isCaughtUp(added)) {
+        if (added != null && change.awaitsNewMember(primary.view())) {
             boolean failed = state.hostOf(added)
                             .filter(host -> host.isUp() && !host.hasRoomFor(0))
                             .isPresent()
@@ -123,7 +123,8 @@ record StepProgress(HostsState state) {
                             .isEmpty();
             // A move for balance must not delay a repair.
             boolean outranked = step.reason().compareTo(Reason.LOCALITY) >= 0
-                    && set.members().stream().anyMatch(member -> !member.equals(added) && state.isOverdue(set, member));
+                    && state.voters(set).stream()
+                            .anyMatch(member -> !member.equals(added) && state.isOverdue(set, member));
             if (failed || needless || unsuitable || outranked) {
                 return set.withStep(Reason.CANCELLED, removal(set, added, change.minVoters()))
                         .avoiding(
@@ -142,14 +143,18 @@ record StepProgress(HostsState state) {
 
     /** A removal that waits for a lost member would wait forever, so that one goes instead. */
     private ManagedSet endWait(ManagedSet set, MemberChange change, PrimaryView view) {
-        for (String member : set.members()) {
+        for (String member : state.voters(set)) {
             HostsState.Host host = state.hostOf(member).orElse(null);
             if (host == null || view.isCaughtUp(member) || (host.isActive() && !state.isOverdue(set, member))) {
                 continue;
             }
             String leaving = Objects.requireNonNull(change.remove());
             if (!new Localities(state)
-                    .endsEvenSplit(set, set.planned(), state.hostOf(leaving).orElse(null), member)) {
+                    .endsEvenSplit(
+                            set,
+                            state.voters(set, set.planned()),
+                            state.hostOf(leaving).orElse(null),
+                            member)) {
                 return set.withStep(Reason.SURPLUS, removal(set, member, change.minVoters()));
             }
             // The lost member must be replaced in its own locality, so the removal continues with one voter down.
@@ -162,7 +167,10 @@ record StepProgress(HostsState state) {
 
     /** The step that this replaces may have moved the higher priority to the member that now goes. */
     private MemberChange removal(ManagedSet set, String member, int minVoters) {
-        String preferred = set.members().stream()
+        if (state.isNonVoter(set, member)) {
+            return MemberChange.ofNonVoters(null, member);
+        }
+        String preferred = state.voters(set).stream()
                 .filter(other -> set.hasPreferredPrimary()
                         && !other.equals(member)
                         && state.hostOf(other).isPresent())

@@ -28,24 +28,6 @@ class HostPlannerTest {
 
     private final SimulatedHosts cluster = new SimulatedHosts();
 
-    private List<Machine> start(int hosts, String... zones) {
-        List<Machine> added = IntStream.range(0, hosts)
-                .mapToObj(_ -> cluster.add("", List.of(zones), 1))
-                .toList();
-        cluster.settle();
-        return added;
-    }
-
-    private Document listed() {
-        return new HostListing(cluster.state(), Map.of()).list();
-    }
-
-    private List<String> problems() {
-        return listed().getList("problems", Document.class).stream()
-                .map(problem -> problem.getString("code"))
-                .toList();
-    }
-
     private List<Integer> voters() {
         return cluster.sets.values().stream()
                 .filter(ManagedSet::isLive)
@@ -55,7 +37,7 @@ class HostPlannerTest {
     }
 
     private String command(String code) {
-        return listed().getList("problems", Document.class).stream()
+        return cluster.listed().getList("problems", Document.class).stream()
                 .filter(problem -> problem.get("code").equals(code))
                 .findFirst()
                 .orElseThrow()
@@ -64,7 +46,7 @@ class HostPlannerTest {
 
     @Test
     void theRemovalOfALostHostIsOfferedOnlyIfItCanComplete() {
-        Machine lost = start(3).getLast();
+        Machine lost = cluster.start(3).getLast();
         lost.running = false;
         cluster.run(REPLACEMENT / 2);
         assertThat(command("hostAway")).doesNotContain("removeHost");
@@ -80,14 +62,14 @@ class HostPlannerTest {
 
     @Test
     void replicaSetsHaveOneVoterUntilThereAreThreeHosts() {
-        start(2);
+        cluster.start(2);
         assertThat(voters()).containsExactly(1);
-        assertThat(problems()).containsExactly("tooFewCopies");
-        assertThat(listed()).containsEntry("survivesHostLoss", false);
+        assertThat(cluster.problems()).containsExactly("tooFewCopies");
+        assertThat(cluster.listed()).containsEntry("survivesHostLoss", false);
 
-        start(1);
+        cluster.start(1);
         assertThat(voters()).containsExactly(3);
-        assertThat(listed()).containsEntry("survivesHostLoss", true).containsEntry("settled", true);
+        assertThat(cluster.listed()).containsEntry("survivesHostLoss", true).containsEntry("settled", true);
         assertThat(cluster.shards.keySet().stream()
                         .map(set -> cluster.machineOf(cluster.primary(set).orElseThrow())))
                 .hasSize(3)
@@ -96,8 +78,8 @@ class HostPlannerTest {
 
     @Test
     void aReplacementTakesOverTheMembersAndAddsNoShard() {
-        start(3).getLast().running = false;
-        Machine replacement = start(1).getFirst();
+        cluster.start(3).getLast().running = false;
+        Machine replacement = cluster.start(1).getFirst();
         assertThat(cluster.shards).hasSize(3);
         assertThat(replacement.copies).hasSize(4);
         assertThat(voters()).containsExactly(3);
@@ -105,7 +87,7 @@ class HostPlannerTest {
 
     @Test
     void aHostThatReturnsInTimeKeepsItsMembers() {
-        Machine machine = start(5).getLast();
+        Machine machine = cluster.start(5).getLast();
         int steps = cluster.steps();
         machine.running = false;
         cluster.run(REPLACEMENT - 2);
@@ -116,7 +98,7 @@ class HostPlannerTest {
 
     @Test
     void aRepairIsCancelledIfTheMemberReturnsFirst() {
-        Machine machine = start(5).getLast();
+        Machine machine = cluster.start(5).getLast();
         Map<String, List<String>> before = new HashMap<>();
         cluster.sets.forEach((name, set) -> before.put(name, set.members()));
         machine.running = false;
@@ -130,7 +112,7 @@ class HostPlannerTest {
 
     @Test
     void aRepairLeavesAFullDiskAndATakenPort() {
-        start(3).getLast().running = false;
+        cluster.start(3).getLast().running = false;
         Machine small = cluster.add("", List.of(), 0);
         small.spareBytes = SimulatedHosts.COPY_BYTES;
         cluster.run(2 * REPLACEMENT);
@@ -146,21 +128,21 @@ class HostPlannerTest {
         cluster.settle();
         assertThat(small.copies).isEmpty();
         assertThat(voters()).containsExactly(3);
-        assertThat(problems()).contains("hostDiskFull");
+        assertThat(cluster.problems()).contains("hostDiskFull");
     }
 
     @Test
     void aShardWithoutAnyCopyIsReportedAndNotRecreated() {
-        Machine wiped = start(2).getLast();
+        Machine wiped = cluster.start(2).getLast();
         wiped.wipe();
         cluster.settle();
         assertThat(wiped.copies).isEmpty();
-        assertThat(problems()).contains("replicaSetLost");
+        assertThat(cluster.problems()).contains("replicaSetLost");
     }
 
     @Test
     void nothingIsRebuiltWhileOverAThirdOfTheHostsAreAway() {
-        List<Machine> machines = start(8);
+        List<Machine> machines = cluster.start(8);
         int steps = cluster.steps();
         machines.stream()
                 .filter(machine -> !machine.copies.containsKey("config"))
@@ -172,23 +154,23 @@ class HostPlannerTest {
 
     @Test
     void aMemberThatCannotApplyAnEntryIsNotMoved() {
-        Machine machine = start(5).getLast();
+        Machine machine = cluster.start(5).getLast();
         int steps = cluster.steps();
         machine.copies.values().iterator().next().failedEntry = true;
         cluster.run(3 * REPLACEMENT);
         assertThat(cluster.steps()).isEqualTo(steps);
-        assertThat(problems()).containsExactly("memberStopped");
+        assertThat(cluster.problems()).containsExactly("memberStopped");
     }
 
     @Test
     void aRemovalNamesWhatBlocksItAndRemovesNoShard() {
-        Machine leaving = start(3).getFirst();
+        Machine leaving = cluster.start(3).getFirst();
         leaving.row = leaving.row.with(HostRow.State.DRAINING);
         cluster.settle();
         assertThat(new HostListing(cluster.state(), Map.of()).blockers(leaving.row))
                 .contains("config needs another running host with room for a member.");
 
-        start(1);
+        cluster.start(1);
         assertThat(leaving.row.state()).isEqualTo(HostRow.State.REMOVED);
         assertThat(leaving.copies).isEmpty();
         assertThat(cluster.shards).hasSize(3);
@@ -196,19 +178,19 @@ class HostPlannerTest {
 
     @Test
     void aZoneKeepsItsMembersEvenWithFewerCopies() {
-        start(3);
-        Machine eu = start(1, "eu").getFirst();
+        cluster.start(3);
+        Machine eu = cluster.start(1, "eu").getFirst();
         assertThat(cluster.sets.get("shard3").members()).map(cluster::machineOf).containsExactly(eu);
-        assertThat(problems()).containsExactly("tooFewCopies");
+        assertThat(cluster.problems()).containsExactly("tooFewCopies");
 
         cluster.shards.put("shard0", List.of("eu", "unnamed"));
         cluster.settle();
-        assertThat(problems()).contains("memberOutsideZone");
-        List<Machine> more = start(2, "eu");
+        assertThat(cluster.problems()).contains("memberOutsideZone");
+        List<Machine> more = cluster.start(2, "eu");
         assertThat(cluster.sets.get("shard0").members())
                 .map(cluster::machineOf)
                 .containsExactlyInAnyOrder(eu, more.get(0), more.get(1));
-        assertThat(problems()).isEmpty();
+        assertThat(cluster.problems()).isEmpty();
     }
 
     private List<String> violations() {
@@ -220,32 +202,32 @@ class HostPlannerTest {
 
     @Test
     void aZoneStaysBoundWithoutHostsUntilItIsUnbound() {
-        start(2);
-        Machine eu = start(1, "eu").getFirst();
+        cluster.start(2);
+        Machine eu = cluster.start(1, "eu").getFirst();
         eu.clearZones();
         cluster.settle();
         assertThat(cluster.sets.get("shard2").members()).map(cluster::machineOf).containsExactly(eu);
-        assertThat(problems()).contains("zoneWithoutHosts", "memberOutsideZone");
+        assertThat(cluster.problems()).contains("zoneWithoutHosts", "memberOutsideZone");
         assertThat(violations()).containsExactly("member shard2 h2:100");
 
         cluster.boundZones.clear();
         cluster.settle();
         assertThat(voters()).containsExactly(3);
-        assertThat(problems()).isEmpty();
+        assertThat(cluster.problems()).isEmpty();
         assertThat(violations()).isEmpty();
     }
 
     @Test
     void aKeptCopyOfAShardWithOneVoterIsAProblemAndOutsideItsZoneAViolation() {
-        Machine plain = start(1).getFirst();
-        start(1, "eu");
+        Machine plain = cluster.start(1).getFirst();
+        cluster.start(1, "eu");
         cluster.shards.put("shard0", List.of("eu"));
         assertThat(violations()).containsExactly("member shard0 h0:100");
 
         plain.kept = List.of(new HostReport.Kept("shard0", "kept/shard0/1", ""));
         cluster.settle();
         assertThat(violations()).containsExactly("keptData shard0 h0:100");
-        assertThat(problems()).containsExactly("keptData", "tooFewCopies");
+        assertThat(cluster.problems()).containsExactly("keptData", "tooFewCopies");
 
         plain.muted = true;
         cluster.shards.remove("shard0");
@@ -254,7 +236,7 @@ class HostPlannerTest {
 
     @Test
     void aRestoredShardThatHasNotStartedIsReportedAndKeepsItsHost() {
-        Machine holder = start(4).getLast();
+        Machine holder = cluster.start(4).getLast();
         String member = HostRow.memberAddresses(holder.row.address()).getLast();
         cluster.unplacedShards.add(new HostsState.Shard("a", "a", List.of(), List.of(member), false, false));
         holder.row = holder.row.with(HostRow.State.DRAINING);
@@ -269,25 +251,25 @@ class HostPlannerTest {
 
     @Test
     void everyShardIsListed() {
-        start(3);
+        cluster.start(3);
         cluster.unplacedShards.add(new HostsState.Shard("added", "rs", List.of(), List.of("x:1"), true, false));
-        assertThat(listed().getList("externalShards", Document.class))
+        assertThat(cluster.listed().getList("externalShards", Document.class))
                 .extracting(shard -> shard.get("name"))
                 .containsExactly("added");
-        assertThat(listed()).containsEntry("settled", true);
+        assertThat(cluster.listed()).containsEntry("settled", true);
 
         cluster.unplacedShards.add(new HostsState.Shard("late", "late", List.of(), List.of("y:101"), false, false));
-        start(1);
-        assertThat(listed().getList("replicaSets", Document.class))
+        cluster.start(1);
+        assertThat(cluster.listed().getList("replicaSets", Document.class))
                 .extracting(set -> set.get("name"))
                 .containsExactly("config", "late", "shard0", "shard1", "shard2");
-        assertThat(problems()).containsExactly("shardNotStarted");
-        assertThat(listed()).containsEntry("settled", false).containsEntry("survivesHostLoss", false);
+        assertThat(cluster.problems()).containsExactly("shardNotStarted");
+        assertThat(cluster.listed()).containsEntry("settled", false).containsEntry("survivesHostLoss", false);
     }
 
     @Test
     void theNameOfARemovedShardIsNotUsedAgain() {
-        start(3);
+        cluster.start(3);
         cluster.shards.remove("shard1");
         cluster.settle();
         assertThat(cluster.shards.keySet()).containsExactly("shard0", "shard2", "shard3");
@@ -353,10 +335,10 @@ class HostPlannerTest {
                                 .filter(set -> set.isLive()
                                         && cluster.working(set.name()).size() < 3)
                                 .toList()
-                        + " " + listed().get("problems"))
+                        + " " + cluster.listed().get("problems"))
                 .containsExactly(3);
-        assertThat(problems()).isSubsetOf("hostAway");
-        assertThat(listed()).containsEntry("settled", true).containsEntry("survivesHostLoss", true);
+        assertThat(cluster.problems()).isSubsetOf("hostAway");
+        assertThat(cluster.listed()).containsEntry("settled", true).containsEntry("survivesHostLoss", true);
         assertThat(machines).noneMatch(machine -> machine.row.state() == HostRow.State.DRAINING);
         for (ManagedSet set :
                 cluster.sets.values().stream().filter(ManagedSet::isLive).toList()) {
@@ -379,7 +361,7 @@ class HostPlannerTest {
 
     @Test
     void aReturningHostNamesTheMembersThatHaveBeenReplaced() {
-        Machine returning = start(4).getLast();
+        Machine returning = cluster.start(4).getLast();
         List<String> held = List.copyOf(returning.copies.keySet());
         returning.running = false;
         cluster.run(2 * REPLACEMENT);
@@ -388,7 +370,7 @@ class HostPlannerTest {
         returning.running = true;
         cluster.run(1);
 
-        assertThat(listed().getList("hosts", Document.class).getLast().getList("formerMembers", String.class))
+        assertThat(cluster.listed().getList("hosts", Document.class).getLast().getList("formerMembers", String.class))
                 .isNotEmpty()
                 .hasSameSizeAs(held);
     }
@@ -434,7 +416,7 @@ class HostPlannerTest {
     }
 
     private String outcomes() {
-        return listed().getList("localities", Document.class).stream()
+        return cluster.listed().getList("localities", Document.class).stream()
                 .map(locality -> locality.getString("ifLost"))
                 .collect(Collectors.joining(" "));
     }
@@ -483,14 +465,15 @@ class HostPlannerTest {
     void eachLayoutHasItsDocumentedOutcomes(
             String hosts, int voters, String preferred, String layout, String outcomes) {
         startIn(hosts);
+        cluster.addNonVoting("b");
         cluster.invariant = this::checkThatNoOutcomeIsReportedTooWell;
         place(voters, preferred);
 
         assertThat(layouts()).containsExactly(layout);
         assertThat(outcomes()).isEqualTo(outcomes);
         assertThat(LocalityLoss.of(cluster.state())).allMatch(loss -> loss.outcome() == actualOutcome(loss.locality()));
-        assertThat(problems()).isEmpty();
-        assertThat(listed()).containsEntry("settled", true);
+        assertThat(cluster.problems()).isEmpty();
+        assertThat(cluster.listed()).containsEntry("settled", true);
         if (!preferred.isEmpty()) {
             assertThat(localitiesOfPrimaries()).containsExactly(preferred);
         }
@@ -502,7 +485,7 @@ class HostPlannerTest {
         startIn(first);
         startIn(later);
         assertThat(layouts()).containsExactly(layout);
-        assertThat(listed().get("placement", Document.class)).containsEntry("majorityLocality", majority);
+        assertThat(cluster.listed().get("placement", Document.class)).containsEntry("majorityLocality", majority);
     }
 
     @Test
@@ -511,7 +494,7 @@ class HostPlannerTest {
         List<Machine> standby = List.of(cluster.add("b", List.of(), 0), cluster.add("b", List.of(), 0));
         place(3, "a");
         cluster.placement = new HostPlacement(3, "b");
-        assertThat(listed()).containsEntry("settled", false);
+        assertThat(cluster.listed()).containsEntry("settled", false);
 
         cluster.settle();
         assertThat(layouts()).containsExactly("abb");
@@ -583,8 +566,8 @@ class HostPlannerTest {
         cluster.settle();
 
         assertThat(layout("shard4")).isEqualTo("ccc");
-        assertThat(problems()).isEmpty();
-        assertThat(listed().getList("localities", Document.class).getLast())
+        assertThat(cluster.problems()).isEmpty();
+        assertThat(cluster.listed().getList("localities", Document.class).getLast())
                 .containsEntry("ifLost", "mayLoseWrites")
                 .containsEntry("withoutSurvivor", List.of("shard4"));
     }
@@ -592,19 +575,19 @@ class HostPlannerTest {
     @Test
     void aPlacementThatTheHostsCannotFollowIsAProblem() {
         startIn("ab");
-        assertThat(problems()).containsExactly("tooFewCopies");
+        assertThat(cluster.problems()).containsExactly("tooFewCopies");
         startIn("b");
         place(3, "a");
-        assertThat(problems()).containsExactly("majorityMisplaced");
+        assertThat(cluster.problems()).containsExactly("majorityMisplaced");
         place(5, "b");
-        assertThat(problems()).containsExactly("tooFewVoters");
+        assertThat(cluster.problems()).containsExactly("tooFewVoters");
         place(3, "gone");
-        assertThat(problems()).containsExactly("preferredLocalityWithoutHosts");
+        assertThat(cluster.problems()).containsExactly("preferredLocalityWithoutHosts");
     }
 
     @Test
     void hostsWithoutLocalitiesReportNoOutcome() {
-        start(3);
+        cluster.start(3);
         assertThat(outcomes()).isEmpty();
     }
 
@@ -614,12 +597,17 @@ class HostPlannerTest {
         Random random = new Random(seed);
         String names = "abcd".substring(0, 2 + random.nextInt(3));
         List<Machine> machines = new ArrayList<>(startIn(names.repeat(3)));
+        machines.add(cluster.addNonVoting("a"));
         for (int event = 0; event < 30; event++) {
             String locality = String.valueOf(names.charAt(random.nextInt(names.length())));
             switch (random.nextInt(8)) {
                 case 0, 1, 2 ->
                     cluster.placement = new HostPlacement(3 + random.nextInt(3), random.nextBoolean() ? locality : "");
-                case 3 -> machines.add(cluster.add(locality, List.of(), random.nextInt(2)));
+                case 3 ->
+                    machines.add(
+                            random.nextInt(3) == 0
+                                    ? cluster.addNonVoting(locality)
+                                    : cluster.add(locality, List.of(), random.nextInt(2)));
                 case 4, 5 -> machines.get(random.nextInt(machines.size())).running = false;
                 default -> heal(machines, Set.of());
             }
@@ -630,8 +618,11 @@ class HostPlannerTest {
 
         int voters = cluster.placement.voters();
         assertThat(voters()).containsExactly(voters);
-        assertThat(problems()).isEmpty();
-        assertThat(listed()).containsEntry("settled", true);
+        assertThat(cluster.problems()).isEmpty();
+        assertThat(cluster.listed()).containsEntry("settled", true);
+        assertThat(machines)
+                .filteredOn(machine -> !machine.row.isVoting())
+                .allMatch(machine -> machine.copies.keySet().equals(cluster.shards.keySet()));
         for (String layout : layouts()) {
             for (int i = 0; i < names.length(); i++) {
                 char locality = names.charAt(i);

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.bson.Document;
 import org.bson.types.ObjectId;
 
 /**
@@ -44,20 +46,23 @@ final class SimulatedHosts {
         private int reportedAt;
 
         void clearZones() {
-            row = new HostRow(
-                    row.address(), row.hostId(), CLUSTER, row.locality(), List.of(), row.shards(), row.state());
+            row = HostRow.of(
+                    row.address(),
+                    row.hostId(),
+                    CLUSTER,
+                    new HostProfile(null, List.of(), null).over(HostProfile.of(row)),
+                    row.state());
         }
 
         void wipe() {
             copies.clear();
-            row = new HostRow(
-                    row.address(), "id" + ids++, CLUSTER, row.locality(), row.zones(), row.shards(), row.state());
+            row = HostRow.of(row.address(), "id" + ids++, CLUSTER, HostProfile.of(row), row.state());
         }
     }
 
     static final class Copy {
         private final String address;
-        private int ticksLeft = 2;
+        int ticksLeft = 2;
         boolean failedEntry;
 
         Copy(String address) {
@@ -70,6 +75,10 @@ final class SimulatedHosts {
         final Map<String, Integer> heard = new TreeMap<>();
 
         final Set<String> voters = new TreeSet<>();
+
+        /** The members that are configured without a vote, and whether each has finished its initial sync. */
+        final Map<String, Boolean> nonVoters = new TreeMap<>();
+
         String preferred;
         int finishedStep;
         int version;
@@ -92,9 +101,16 @@ final class SimulatedHosts {
     private int ids;
 
     Machine add(String locality, List<String> zones, int asked) {
+        return add(new HostProfile(locality, zones, asked));
+    }
+
+    Machine addNonVoting(String locality, String... zones) {
+        return add(new HostProfile(locality, List.of(zones), null, 0));
+    }
+
+    private Machine add(HostProfile profile) {
         Machine machine = new Machine();
-        machine.row =
-                new HostRow("h" + ids + ":100", "id" + ids++, CLUSTER, locality, zones, asked, HostRow.State.ACTIVE);
+        machine.row = HostRow.of("h" + ids + ":100", "id" + ids++, CLUSTER, profile, HostRow.State.ACTIVE);
         machines.put(machine.row.address(), machine);
         newestJoinedAt = now + 1;
         if (groups.isEmpty()) {
@@ -140,6 +156,12 @@ final class SimulatedHosts {
         return List.copyOf(groups.getOrDefault(set, new Group()).voters);
     }
 
+    /** Gives a non-voting member a vote, as an operator can. */
+    void promote(String set, String member) {
+        groups.get(set).nonVoters.remove(member);
+        groups.get(set).voters.add(member);
+    }
+
     Optional<String> primary(String set) {
         List<String> working = working(set);
         return Optional.ofNullable(groups.get(set))
@@ -168,7 +190,8 @@ final class SimulatedHosts {
                         member.getKey(),
                         group.voters.contains(member.getKey()),
                         working.contains(member.getKey()),
-                        (now - member.getValue()) * TICK_MILLIS))
+                        (now - member.getValue()) * TICK_MILLIS,
+                        group.nonVoters.getOrDefault(member.getKey(), false) ? Boolean.TRUE : null))
                 .toList();
         return new PrimaryView(primary(set).orElseThrow(), set, 1, group.version, entries, List.of());
     }
@@ -189,6 +212,24 @@ final class SimulatedHosts {
             run(1);
             quiet = before.equals(sets) ? quiet + 1 : 0;
         }
+    }
+
+    List<Machine> start(int hosts, String... zones) {
+        List<Machine> added = IntStream.range(0, hosts)
+                .mapToObj(_ -> add("", List.of(zones), 1))
+                .toList();
+        settle();
+        return added;
+    }
+
+    Document listed() {
+        return new HostListing(state(), Map.of()).list();
+    }
+
+    List<String> problems() {
+        return listed().getList("problems", Document.class).stream()
+                .map(problem -> problem.getString("code"))
+                .toList();
     }
 
     private void tick() {
@@ -235,7 +276,9 @@ final class SimulatedHosts {
                 group.heard.put(member, now);
             }
             if (led && copy.isPresent() && copy.get().ticksLeft > 0 && --copy.get().ticksLeft == 0) {
-                group.voters.add(member);
+                if (group.nonVoters.replace(member, true) == null) {
+                    group.voters.add(member);
+                }
             }
         }
     }
@@ -333,6 +376,12 @@ final class SimulatedHosts {
                                     sets.get(set), state.hostOf(change.add()).orElseThrow()))
                             .as("%s in its zone", change)
                             .isTrue();
+                    assertThat(change.changesVoters())
+                            .as("%s votes", change)
+                            .isEqualTo(machineOf(change.add()).row.isVoting());
+                    if (!change.changesVoters()) {
+                        group.nonVoters.put(change.add(), false);
+                    }
                     group.heard.put(change.add(), now);
                     group.version++;
                 }
@@ -341,6 +390,7 @@ final class SimulatedHosts {
                 int before = working(set).size();
                 group.heard.remove(change.remove());
                 group.voters.remove(change.remove());
+                group.nonVoters.remove(change.remove());
                 group.version++;
                 // A failure during the step may have lowered the number, but the removal must not.
                 assertThat(working(set).size())
@@ -349,6 +399,7 @@ final class SimulatedHosts {
             }
             case FINISH -> {
                 group.preferred = change.preferred() == null ? group.preferred : change.preferred();
+                assertThat(group.nonVoters.keySet()).noneMatch(member -> member.equals(group.preferred));
                 group.finishedStep = order.step();
             }
             case AWAIT_CATCH_UP, AWAIT_OTHERS -> {}

@@ -3,6 +3,7 @@ package io.ostraka.sharding.zones;
 import static org.assertj.core.api.Assertions.assertThat;
 
 import io.ostraka.core.bson.Records;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import java.util.List;
 import java.util.Set;
@@ -45,6 +46,7 @@ class ZoneRuleTest {
     }
 
     private static BsonDocument host(String zone, HostRow.State state) {
-        return Records.encode(new HostRow(zone + ":27017", "id", "original", "", List.of(zone), 1, state));
+        return Records.encode(
+                HostRow.of(zone + ":27017", "id", "original", new HostProfile("", List.of(zone), 1), state));
     }
 }

@@ -97,6 +97,10 @@ final class MixedHosts implements AutoCloseable {
         assertThat(process.stop()).as("%s", process.output()).isZero();
     }
 
+    String output(int host) {
+        return processes.get(host).output();
+    }
+
     void kill(int host) {
         processes.get(host).kill();
     }

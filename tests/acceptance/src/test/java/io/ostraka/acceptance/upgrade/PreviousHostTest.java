@@ -83,6 +83,31 @@ class PreviousHostTest {
         }
     }
 
+    @Test
+    void aNonVotingHostJoinsOnlyInTheNewFormat() throws IOException {
+        try (MixedHosts hosts = new MixedHosts(root, ChildProcess.freePorts(3 * MixedHosts.PORTS_PER_HOST));
+                MongoClient client = MixedHosts.connectTo(hosts.address(0))) {
+            Admin admin = new Admin(client);
+            hosts.start(0, PREVIOUS);
+            hosts.init(PREVIOUS);
+            for (Release release : List.of(PREVIOUS, CURRENT)) {
+                hosts.stop(0);
+                hosts.start(0, release);
+                hosts.start(1, CURRENT, "--votes=0");
+                await(() -> hosts.output(1).contains("--votes 0 needs data format 12"));
+                hosts.stop(1);
+                assertThat(admin.run("{listHosts: 1}").getList("hosts", Document.class))
+                        .hasSize(1);
+            }
+
+            hosts.start(1, CURRENT);
+            await(() -> admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}")
+                    .containsKey("ok"));
+            await(() -> admin.run("{listHosts: 1}").toJson().contains("SECONDARY"));
+            assertThat(host(admin.run("{listHosts: 1}"), 1)).containsEntry("votes", 0);
+        }
+    }
+
     private static Document host(Document listed, int number) {
         List<Document> hosts = listed.getList("hosts", Document.class);
         return hosts.get(number);

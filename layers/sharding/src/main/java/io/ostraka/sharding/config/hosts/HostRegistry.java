@@ -101,10 +101,11 @@ final class HostRegistry {
         return hosts;
     }
 
-    /** Reads the localities of the stored hosts. It needs no {@link #load}. */
+    /** Reads the localities of the stored voting hosts. It needs no {@link #load}. */
     Set<String> storedLocalities() {
         return stored(HostRow.COLLECTION, HostRow.class)
-                .filter(host -> host.cluster().equals(cluster) && host.state() != HostRow.State.REMOVED)
+                .filter(host ->
+                        host.cluster().equals(cluster) && host.state() != HostRow.State.REMOVED && host.isVoting())
                 .map(HostRow::locality)
                 .filter(locality -> !locality.isEmpty())
                 .collect(Collectors.toCollection(TreeSet::new));

@@ -174,7 +174,7 @@ public final class HostService {
         Set<String> localities = registry.storedLocalities();
         if (wanted.hasPreferredLocality() && !localities.contains(wanted.preferredLocality())) {
             throw ErrorCode.BAD_VALUE.because(
-                    "Invalid value for cluster parameter %s: no host has the locality '%s'. The localities are %s.",
+                    "Invalid value for cluster parameter %s: no voting host has the locality '%s'. The localities are %s.",
                     HostPlacement.NAME, wanted.preferredLocality(), localities);
         }
     }
@@ -260,6 +260,7 @@ public final class HostService {
                     "Host %s runs release %s, which cannot read this cluster's data format. Upgrade it, and keep its directory.",
                     report.address(), report.version());
         }
+        checkOptions(report);
         Optional<HostRow> known = registry.host(report.address());
         if (!known.equals(Optional.of(rowOf(report)))) {
             boolean joins =
@@ -278,18 +279,33 @@ public final class HostService {
                 services.store().formatVersion()));
     }
 
+    private Optional<HostRow> former(HostReport report) {
+        return registry.host(report.address())
+                .filter(host -> host.hostId().equals(report.hostId()) || host.state() != State.REMOVED);
+    }
+
+    private void checkOptions(HostReport report) {
+        HostProfile requested = report.requested();
+        requested
+                .placementOption()
+                .ifPresent(option -> DataFormat.HOST_PLACEMENT.require(
+                        option, services.store().formatVersion()));
+        Optional<String> conflict = former(report).map(HostProfile::of).flatMap(requested::conflictWith);
+        if (conflict.isPresent()) {
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "The cluster rejects the options of host %s. %s", report.address(), conflict.get());
+        }
+    }
+
     /** An emptied host takes the place and the options of its former self, also in a removal that has not completed. */
     private HostRow rowOf(HostReport report) {
-        Optional<HostRow> former = registry.host(report.address())
-                .filter(host -> host.hostId().equals(report.hostId()) || host.state() != State.REMOVED);
+        Optional<HostRow> former = former(report);
         HostProfile profile = report.profile(former.map(HostProfile::of).orElse(null));
-        return new HostRow(
+        return HostRow.of(
                 report.address(),
                 report.hostId(),
                 registry.cluster(),
-                profile.localityOrDefault(),
-                profile.zonesOrDefault(),
-                profile.shardsOrDefault(),
+                profile,
                 former.map(HostRow::state).orElse(State.ACTIVE));
     }
 
