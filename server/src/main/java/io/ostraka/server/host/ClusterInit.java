@@ -151,7 +151,7 @@ final class ClusterInit {
         if (file.cluster() != null && !file.initializing()) {
             throw ErrorCode.ALREADY_INITIALIZED.because("Host %s already belongs to a cluster.", file.address());
         }
-        Optional<String> option = HostProfile.OMITTED.over(file.profile()).placementOption();
+        Optional<String> option = HostProfile.OMITTED.over(file.profile()).joinOption();
         if (option.isPresent()) {
             throw ErrorCode.INVALID_OPTIONS.because(
                     "Host %s has %s, so it can only join a cluster. Run init on another host.",

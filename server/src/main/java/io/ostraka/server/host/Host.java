@@ -146,7 +146,9 @@ public final class Host implements AutoCloseable {
         if (stored.cluster() != null && conflict.isPresent()) {
             throw new StartRefused("Host " + stored.address() + " cannot start with these options. " + conflict.get());
         }
-        directory.update(file -> file.given(settings.profile()));
+        // Only the join acts on --replace.
+        directory.update(file -> file.given(
+                file.cluster() == null ? settings.profile() : settings.profile().replacing(null)));
         HostParameters.Started<?> tried = HostParameters.tryOnMember(settings, servers.resources());
         memberParameters = tried.parameters();
         HostParameters.Started<RouterProcess> started =

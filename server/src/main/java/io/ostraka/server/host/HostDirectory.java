@@ -49,7 +49,8 @@ public final class HostDirectory implements AutoCloseable {
                     + stored.orElseThrow().address()
                     + ", and cannot start as " + address
                     + ". Correct --advertise and --port. To change a host's address,"
-                    + " start a new host with another directory, and run removeHost for this one.");
+                    + " start a new host with another directory and --replace "
+                    + stored.orElseThrow().address() + ".");
         }
         try {
             PrivateFiles.createDirectory(root);

@@ -13,6 +13,7 @@ import io.ostraka.replicaset.MemberRequests;
 import io.ostraka.replicaset.PrimaryView;
 import io.ostraka.server.process.ProcessSettings;
 import io.ostraka.sharding.hosts.HostOrders;
+import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.auth.Introduction;
@@ -123,8 +124,8 @@ final class Peers implements AutoCloseable {
         List<String> members = ReplicaSetClient.hostsOf(configServers);
         String primary = members.contains(lastPrimary) ? lastPrimary : findPrimary(members, operation);
         lastPrimary = "";
-        if (report.cluster() == null) {
-            report.requested().placementOption().ifPresent(option -> checkRelease(primary, option, operation));
+        if (report.cluster() == null && report.requested().joinOption().isPresent()) {
+            checkRelease(primary, report.requested(), operation);
         }
         long timeout = report.cluster() == null ? REPORT_TIMEOUT_MILLIS : TIMEOUT_MILLIS;
         try {
@@ -140,11 +141,14 @@ final class Peers implements AutoCloseable {
     }
 
     /** A config server of the previous release would ignore an option, and admit an ordinary host. */
-    private void checkRelease(String primary, String option, Operation operation) {
+    private void checkRelease(String primary, HostProfile options, Operation operation) {
         BsonDocument status =
                 call(client, primary, new BsonDocument("serverStatus", new BsonInt32(1)), TIMEOUT_MILLIS, operation);
         if (status.getDocument("ostraka").getString("version").getValue().equals(DataFormat.FLOOR_RELEASE)) {
-            DataFormat.HOST_PLACEMENT.require(option, DataFormat.FLOOR);
+            options.checkFormat(DataFormat.FLOOR);
+            throw ErrorCode.ILLEGAL_OPERATION.because(
+                    "--replace needs a newer config server primary than %s, which runs release %s. Upgrade its host first.",
+                    primary, DataFormat.FLOOR_RELEASE);
         }
     }
 

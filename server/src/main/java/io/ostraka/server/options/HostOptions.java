@@ -22,7 +22,8 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public record HostOptions(String address, List<String> join, HostProfile profile) {
     /** The file keys of the options that a host remembers. */
-    static final List<String> REMEMBERED = List.of("host.locality", "host.zones", "host.shards", "host.votes");
+    static final List<String> REMEMBERED =
+            List.of("host.locality", "host.zones", "host.shards", "host.votes", "host.replace");
 
     private static final int MAX_PORT = 65_535;
 
@@ -52,11 +53,11 @@ public record HostOptions(String address, List<String> join, HostProfile profile
         if (given.has("auth") && !given.has("keyFile") && !given.has("clusterAuthMode")) {
             throw new OptionError("A host with access control needs --keyFile.");
         }
-        return new HostOptions(address, join, profile(given));
+        return new HostOptions(address, join, profile(given, address));
     }
 
     /** An empty value asks for the default, unlike an omitted option, which keeps the host's stored value. */
-    private static HostProfile profile(Given given) {
+    private static HostProfile profile(Given given, String address) {
         List<String> zones = null;
         if (given.value("zones").isPresent()) {
             zones = given.values("zones").equals(List.of("")) ? List.of() : list(given, "zones");
@@ -67,7 +68,15 @@ public record HostOptions(String address, List<String> join, HostProfile profile
         if (!voting && shards != null && shards > 0) {
             throw new OptionError("A host with --votes 0 asks for no shard. Omit --shards.");
         }
-        return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards, votes);
+        String replaces = given.value("replace")
+                .map(text -> text.isEmpty() ? "" : address(given.source("replace"), text))
+                .orElse(null);
+        if (address.equals(replaces)) {
+            throw new OptionError(
+                    "Host " + address
+                            + " cannot replace itself. A host that restarts at its address, even with an empty directory, needs no --replace.");
+        }
+        return new HostProfile(given.value("locality").map(String::strip).orElse(null), zones, shards, votes, replaces);
     }
 
     private static @Nullable Integer number(Given given, String flag, int ifEmpty, int max) {

@@ -58,6 +58,8 @@ class HostOptionsTest {
             --shards 19                                        | from 0 to 18
             --votes 2                                          | from 0 to 1
             --votes 0 --shards 1                               | asks for no shard
+            --replace LocalHost                                | cannot replace itself
+            --replace a,b                                      | HOST or HOST:PORT
             --replSet a                                        | Unrecognised option
             """)
     void unusableOptionsAreRejected(String arguments, String message) {
@@ -74,13 +76,15 @@ class HostOptionsTest {
                   advertise: a.invalid
                   zones: eu, ssd
                   shards: 2
+                  votes: 1
+                  replace: C.invalid
                 security:
                   keyFile: k
                 """);
         HostOptions expected = new HostOptions(
                 "a.invalid:27017",
                 List.of("a.invalid:27017", "b.invalid:30000"),
-                new HostProfile(null, List.of("eu", "ssd"), 2));
+                new HostProfile(null, List.of("eu", "ssd"), 2, 1, "c.invalid:27017"));
         assertThat(parse("-f " + file).host()).contains(expected);
 
         Files.writeString(

@@ -23,13 +23,14 @@ function localityRow({ name, ifLost, withoutSurvivor }, { preferredLocality, maj
   ]);
 }
 
-function hostRow({ host, state, reachable, locality, zones, votes, version, members }) {
+function hostRow({ host, state, reachable, locality, zones, votes, replacedBy, version, members }) {
   return keyed(host, [
     row(
       memberLink(host),
       badge(state, HOST_TONES[state]),
       votes === 0 && badge("non-voting", "muted"),
       state === "draining" && !reachable && badge("away", "critical"),
+      replacedBy && muted(`replaced by ${replacedBy}`),
     ),
     [locality, ...zones.map((zone) => `zone ${zone}`)].filter(Boolean).join(", "),
     version,

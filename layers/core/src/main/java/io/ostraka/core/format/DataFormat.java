@@ -11,7 +11,7 @@ import org.jspecify.annotations.NullMarked;
 public enum DataFormat {
     /** Hosts and members compare their histories; a host of 0.8.0 states none. */
     HOST_HISTORIES(12),
-    /** The cluster parameter {@code placement}, locality tags, non-voting hosts and replacements, which 0.8.0 would not maintain. */
+    /** The cluster parameter {@code placement}, locality tags and non-voting hosts, which 0.8.0 would not maintain. */
     HOST_PLACEMENT(12),
     /** A database stores the zones of its moved tenants. */
     TENANT_ZONES(12),

@@ -198,7 +198,9 @@ public final class HostListing {
             }
         }
         host.kept().forEach(kept -> reportKept(row, kept));
-        return new Document("host", row.address())
+        Document described = new Document("host", row.address());
+        state.replacementOf(host).ifPresent(replacement -> described.append("replacedBy", replacement.address()));
+        return described
                 .append("state", !host.isActive() ? "draining" : host.isUp() ? "up" : "away")
                 .append("silentSeconds", host.silenceMillis() / 1_000)
                 .append("version", report == null ? "" : report.version())
@@ -273,8 +275,8 @@ public final class HostListing {
                     "hostAway",
                     title,
                     "Start it, or a replacement, because no other host can take all of its members. A replacement is"
-                            + " 'ostraka start' with an empty directory and a running host in --join."
-                            + (host.locality().isEmpty() ? "" : " Give it --locality " + host.locality() + "."),
+                            + " 'ostraka start --replace " + host.address()
+                            + "' with an empty directory and a running host in --join.",
                     LIST);
             return;
         }
@@ -448,6 +450,9 @@ public final class HostListing {
         }
         if (set.step() != null) {
             return Optional.ofNullable(primary.blocker()).map(reason -> set.name() + ": " + reason + ".");
+        }
+        if (state.awaitsReplacement(state.host(host.address()))) {
+            return Optional.of(set.name() + " waits for the replacement " + host.replacedBy() + ", which is away.");
         }
         if (!host.isVoting() && state.voters(set).stream().noneMatch(member -> state.isOn(member, host))) {
             return Optional.empty();

@@ -107,7 +107,7 @@ public record HostReport(
     }
 
     /** Returns the options that the cluster must store. What it has stored outranks what an older copy of the host remembers. */
-    public HostProfile profile(@Nullable HostProfile stored) {
+    HostProfile profile(@Nullable HostProfile stored) {
         HostProfile remembered = new HostProfile(locality, zones, shards);
         return details == null ? remembered : details.requested().over(stored).over(remembered);
     }

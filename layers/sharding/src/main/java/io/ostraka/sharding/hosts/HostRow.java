@@ -15,6 +15,8 @@ import org.jspecify.annotations.Nullable;
  * @param cluster the ID that {@code ostraka init} or a restore has given to the hosts
  * @param shards the number of shards that the host asks for
  * @param votes 0 if its members do not vote; otherwise null
+ * @param replaces the address of the host in whose place it has joined. It stays, so that the host can restart with that option.
+ * @param replacedBy the address of the host that takes over its members, while it is being removed
  */
 @NullMarked
 public record HostRow(
@@ -25,7 +27,9 @@ public record HostRow(
         List<String> zones,
         int shards,
         State state,
-        @Nullable Integer votes) {
+        @Nullable Integer votes,
+        @Nullable String replaces,
+        @Nullable String replacedBy) {
     public static final String COLLECTION = "hosts";
     public static final int MAX_MEMBERS = 19;
 
@@ -45,11 +49,23 @@ public record HostRow(
                 profile.zonesOrDefault(),
                 profile.shardsOrDefault(),
                 state,
-                profile.isVoting() ? null : profile.votes());
+                profile.isVoting() ? null : profile.votes(),
+                profile.replacedHost().orElse(null),
+                null);
     }
 
+    /** Returns this host in another state, which ends its replacement. */
     public HostRow with(State next) {
         return of(address, hostId, cluster, HostProfile.of(this), next);
+    }
+
+    HostRow withReplacement(@Nullable String host) {
+        return new HostRow(address, hostId, cluster, locality, zones, shards, state, votes, replaces, host);
+    }
+
+    /** Whether another host is taking over this one's members. That ends with the removal of either. */
+    boolean isReplacedBy(HostRow other) {
+        return other.address.equals(replacedBy) && address.equals(other.replaces) && other.state == State.ACTIVE;
     }
 
     public boolean isVoting() {

@@ -86,6 +86,8 @@ public final class HostsState {
     private final String cluster;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Host> byMember = new HashMap<>();
+    private final Map<String, Host> replacements = new HashMap<>();
+    private final Set<String> replacing = new HashSet<>();
     private final Map<String, HostReport.Leading> leading = new HashMap<>();
     private final Set<String> boundZones;
     private final List<ManagedSet> sets;
@@ -120,6 +122,15 @@ public final class HostsState {
                 if (host.isUp() && member.leading() != null) {
                     leading.merge(member.set(), member.leading(), (a, b) -> newer.compare(a, b) < 0 ? b : a);
                 }
+            }
+        }
+        for (Host host : all) {
+            Host replacement = host.row().replacedBy() == null
+                    ? null
+                    : hosts.get(host.row().replacedBy());
+            if (replacement != null && host.row().isReplacedBy(replacement.row())) {
+                replacements.put(host.address(), replacement);
+                replacing.add(replacement.address());
             }
         }
         Set<String> recorded = new HashSet<>();
@@ -196,12 +207,34 @@ public final class HostsState {
                 .toList();
     }
 
-    HostPlacement placement() {
+    public HostPlacement placement() {
         return placement;
     }
 
     long replaceAfterMillis() {
         return replaceAfterMillis;
+    }
+
+    /** Returns the host that was started to take over another one's members, until that removal has ended. */
+    Optional<Host> replacementOf(Host host) {
+        return Optional.ofNullable(replacements.get(host.address()));
+    }
+
+    /** Whether a host is taking over another one's members, and so should get no others. */
+    boolean isReplacing(Host host) {
+        return replacing.contains(host.address());
+    }
+
+    /** Whether the replacement of a host is away, but not for so long that the members should go elsewhere. */
+    boolean awaitsReplacement(Host host) {
+        return replacementOf(host)
+                .filter(next -> !next.isUp() && next.silenceMillis() < patience())
+                .isPresent();
+    }
+
+    /** Returns the time that a new member or host gets to start, however soon an operator wants lost ones replaced. */
+    long patience() {
+        return Math.max(replaceAfterMillis, 60_000);
     }
 
     /** Returns the host of a member, or empty for a member that an operator has added elsewhere. */

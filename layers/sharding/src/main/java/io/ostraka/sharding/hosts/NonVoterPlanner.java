@@ -21,7 +21,7 @@ record NonVoterPlanner(HostsState state, HostLoads loads, ManagedSet set) {
             }
             Host host = state.hostOf(member).orElseThrow();
             MemberChange removal = MemberChange.ofNonVoters(null, member);
-            if (!host.isActive()) {
+            if (!host.isActive() && !awaitsCopy(host)) {
                 return Optional.of(set.withStep(Reason.DRAIN, removal));
             }
             if (!state.isInZone(set, host)) {
@@ -32,6 +32,12 @@ record NonVoterPlanner(HostsState state, HostLoads loads, ManagedSet set) {
             }
         }
         return Optional.empty();
+    }
+
+    /** A host serves its reports until its replacement has the shard. */
+    private boolean awaitsCopy(Host host) {
+        return state.awaitsReplacement(host)
+                || lacking().stream().anyMatch(other -> host.row().isReplacedBy(other.row()));
     }
 
     /** Returns a step that adds a member. The hosts after the one that failed last go first, so no failing ones can starve them. */

@@ -16,6 +16,7 @@ import java.util.Optional;
 import java.util.function.Predicate;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /** Chooses the next step for the voters of one replica set that has a primary and no step. */
 @NullMarked
@@ -67,7 +68,7 @@ final class SetPlanner {
         Optional<String> lost = members.stream()
                 .filter(member -> !view.isCaughtUp(member))
                 .filter(member -> !host(member).isActive() || (!massOutage && state.isOverdue(set, member)))
-                .findFirst();
+                .min(replacedFirst());
         if (members.size() > voters) {
             return lost.or(this::surplus).map(member -> step(Reason.SURPLUS, Optional.empty(), Optional.of(member)));
         }
@@ -75,6 +76,11 @@ final class SetPlanner {
             return place(host(lost.get()).isActive() ? Reason.REPAIR : Reason.DRAIN, lost);
         }
         return canGrow() ? place(Reason.GROWTH, Optional.empty()) : Optional.empty();
+    }
+
+    /** A member whose host has a replacement moves first, so that no other member takes its place there. */
+    private Comparator<String> replacedFirst() {
+        return Comparator.comparing(member -> state.replacementOf(host(member)).isEmpty());
     }
 
     private Optional<String> surplus() {
@@ -96,7 +102,7 @@ final class SetPlanner {
     Optional<ManagedSet> evacuate() {
         return members.stream()
                 .filter(member -> isHealthy() && misplaced(member).isPresent())
-                .min(Comparator.comparing(member -> misplaced(member).orElseThrow()))
+                .min(replacedFirst().thenComparing(member -> misplaced(member).orElseThrow()))
                 .flatMap(member -> place(misplaced(member).orElseThrow(), Optional.of(member)));
     }
 
@@ -104,24 +110,47 @@ final class SetPlanner {
         return members.size() <= voters && members.stream().allMatch(view::isCaughtUp);
     }
 
-    /** Uses the least loaded of the hosts that give the best layout, and waits if all of those are receiving a copy. */
+    /**
+     * Uses the replacement of the leaving member's host, or else the least loaded of the hosts that give the best layout. It waits
+     * while those are receiving a copy.
+     */
     private Optional<ManagedSet> place(Reason reason, Optional<String> leaving) {
         String member = leaving.orElse(null);
-        List<Host> allowed = localities.replacements(set, candidates, member);
-        List<Host> trusted = allowed.stream()
-                .filter(host -> !host.address().equals(set.avoid()))
-                .toList();
-        List<Host> hosts = trusted.isEmpty() ? allowed : trusted;
+        if (member != null && state.awaitsReplacement(host(member))) {
+            return Optional.empty();
+        }
+        List<Host> allowed = preferring(
+                localities.replacements(set, candidates, member),
+                host -> !host.address().equals(set.avoid()));
+        List<Host> hosts = preferring(allowed, host -> !state.isReplacing(host) || replaces(host, member));
         if (hosts.isEmpty()) {
             return Optional.empty();
         }
         Cost best = Collections.min(hosts.stream()
                 .map(host -> localities.cost(members, host, member))
                 .toList());
-        return hosts.stream()
-                .filter(host -> localities.cost(members, host, member).equals(best) && !loads.isReceiving(host))
+        List<Host> fitting = hosts.stream()
+                .filter(host -> localities.cost(members, host, member).equals(best)
+                        || (replaces(host, member) && keepsLayout(host, member)))
+                .toList();
+        return preferring(fitting, host -> replaces(host, member)).stream()
+                .filter(host -> !loads.isReceiving(host))
                 .min(Comparator.comparingDouble(loads::costOfMember))
                 .map(host -> step(reason, Optional.of(host), leaving));
+    }
+
+    /** Returns the hosts that meet a condition, or all of them if none does. */
+    private static List<Host> preferring(List<Host> hosts, Predicate<Host> condition) {
+        List<Host> preferred = hosts.stream().filter(condition).toList();
+        return preferred.isEmpty() ? hosts : preferred;
+    }
+
+    private boolean replaces(Host host, @Nullable String member) {
+        return member != null && host(member).row().isReplacedBy(host.row());
+    }
+
+    private boolean keepsLayout(Host added, @Nullable String leaving) {
+        return localities.cost(members, added, leaving).compareTo(localities.cost(members, null, null)) <= 0;
     }
 
     /** Returns a step that improves, in this order, the layout over localities, the spread of primaries, or that of members. */
@@ -170,7 +199,7 @@ final class SetPlanner {
                 int change = changes.computeIfAbsent(
                         host.row().locality(),
                         _ -> localities.cost(members, host, member).compareTo(now));
-                if (change <= 0 && !host.address().equals(set.avoid())) {
+                if (change <= 0 && !host.address().equals(set.avoid()) && !state.isReplacing(host)) {
                     double saving = loads.savingOfMember(host(member)) - loads.costOfMember(host);
                     moves.add(new Move(host, member, change < 0 && !isHome(member), saving));
                 }
@@ -211,8 +240,10 @@ final class SetPlanner {
                 .map(member -> loads.savingOfHome(host(member)))
                 .orElse(Double.POSITIVE_INFINITY);
         boolean staysPreferred = isHomePreferred();
-        Predicate<Host> better =
-                host -> host.isUp() && (!staysPreferred || isPreferred(host)) && loads.costOfHome(host) < saving - 1e-9;
+        Predicate<Host> better = host -> host.isUp()
+                && !state.isReplacing(host)
+                && (!staysPreferred || isPreferred(host))
+                && loads.costOfHome(host) < saving - 1e-9;
         return members.stream()
                 .filter(member -> !isHome(member) && better.test(host(member)))
                 .min(Comparator.comparingDouble(member -> loads.costOfHome(host(member))))
@@ -234,6 +265,8 @@ final class SetPlanner {
                 .min(Comparator.comparing((String member) ->
                                 !isPreferred(host(member)) || misplaced(member).isPresent())
                         .thenComparing(member -> !isHome(member))
+                        .thenComparing(member -> !replaces(
+                                host(member), leaving.filter(this::isHome).orElse(null)))
                         .thenComparing(member -> misplaced(member).isPresent())
                         .thenComparingDouble(member -> loads.costOfHome(host(member))))
                 .orElse(null);

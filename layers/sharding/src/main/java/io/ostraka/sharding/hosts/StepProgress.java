@@ -111,8 +111,8 @@ record StepProgress(HostsState state) {
             boolean failed = state.hostOf(added)
                             .filter(host -> host.isUp() && !host.hasRoomFor(0))
                             .isPresent()
-                    || state.awayMillis(set, added) >= patience()
-                    || primary.blockedMillis() >= patience();
+                    || state.awayMillis(set, added) >= state.patience()
+                    || primary.blockedMillis() >= state.patience();
             boolean needless = step.reason() == Reason.REPAIR
                     && removed != null
                     && primary.view().member(removed).isPresent()
@@ -178,10 +178,5 @@ record StepProgress(HostsState state) {
                         other -> !state.hostOf(other).orElseThrow().address().equals(set.home())))
                 .orElse(null);
         return new MemberChange(null, preferred, member, minVoters);
-    }
-
-    /** A new member gets time to start, however soon an operator wants lost ones replaced. */
-    private long patience() {
-        return Math.max(state.replaceAfterMillis(), 60_000);
     }
 }

@@ -600,7 +600,13 @@ class HostPlannerTest {
         machines.add(cluster.addNonVoting("a"));
         for (int event = 0; event < 30; event++) {
             String locality = String.valueOf(names.charAt(random.nextInt(names.length())));
-            switch (random.nextInt(8)) {
+            switch (random.nextInt(9)) {
+                case 8 -> {
+                    Machine old = machines.get(random.nextInt(machines.size()));
+                    if (old.row.state() == HostRow.State.ACTIVE) {
+                        machines.add(cluster.replace(old));
+                    }
+                }
                 case 0, 1, 2 ->
                     cluster.placement = new HostPlacement(3 + random.nextInt(3), random.nextBoolean() ? locality : "");
                 case 3 ->
@@ -621,7 +627,8 @@ class HostPlannerTest {
         assertThat(cluster.problems()).isEmpty();
         assertThat(cluster.listed()).containsEntry("settled", true);
         assertThat(machines)
-                .filteredOn(machine -> !machine.row.isVoting())
+                .noneMatch(machine -> machine.row.state() == HostRow.State.DRAINING)
+                .filteredOn(machine -> !machine.row.isVoting() && machine.row.state() == HostRow.State.ACTIVE)
                 .allMatch(machine -> machine.copies.keySet().equals(cluster.shards.keySet()));
         for (String layout : layouts()) {
             for (int i = 0; i < names.length(); i++) {

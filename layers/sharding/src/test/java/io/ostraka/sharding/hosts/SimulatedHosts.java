@@ -45,18 +45,17 @@ final class SimulatedHosts {
         private HostReport report;
         private int reportedAt;
 
+        void restart(HostProfile options) {
+            row = admission(row.address(), row.hostId(), options).row();
+        }
+
         void clearZones() {
-            row = HostRow.of(
-                    row.address(),
-                    row.hostId(),
-                    CLUSTER,
-                    new HostProfile(null, List.of(), null).over(HostProfile.of(row)),
-                    row.state());
+            restart(new HostProfile(null, List.of(), null));
         }
 
         void wipe() {
             copies.clear();
-            row = HostRow.of(row.address(), "id" + ids++, CLUSTER, HostProfile.of(row), row.state());
+            row = admission(row.address(), "id" + ids++, HostProfile.OMITTED).row();
         }
     }
 
@@ -91,6 +90,8 @@ final class SimulatedHosts {
     final Set<String> boundZones = new TreeSet<>();
     HostPlacement placement = HostPlacement.DEFAULT;
 
+    int startedCopies;
+
     /** Runs after each tick, to check what must hold throughout. */
     Runnable invariant = () -> {};
 
@@ -105,12 +106,20 @@ final class SimulatedHosts {
     }
 
     Machine addNonVoting(String locality, String... zones) {
-        return add(new HostProfile(locality, List.of(zones), null, 0));
+        return add(new HostProfile(locality, List.of(zones), null, 0, null));
     }
 
-    private Machine add(HostProfile profile) {
+    Machine replace(Machine old) {
+        return add(HostProfile.OMITTED.replacing(old.row.address()));
+    }
+
+    /** Starts a new host, or throws what the config servers would. */
+    Machine add(HostProfile options) {
+        HostAdmission admission = admission("h" + ids + ":100", "id" + ids, options);
         Machine machine = new Machine();
-        machine.row = HostRow.of("h" + ids + ":100", "id" + ids++, CLUSTER, profile, HostRow.State.ACTIVE);
+        machine.row = admission.row();
+        admission.startedRemoval(placement).ifPresent(old -> machines.get(old.address()).row = old);
+        ids++;
         machines.put(machine.row.address(), machine);
         newestJoinedAt = now + 1;
         if (groups.isEmpty()) {
@@ -120,6 +129,24 @@ final class SimulatedHosts {
                     HostRow.memberAddresses(machine.row.address()).getFirst());
         }
         return machine;
+    }
+
+    private HostAdmission admission(String address, String hostId, HostProfile options) {
+        HostReport first = new HostReport(
+                address,
+                hostId,
+                null,
+                "",
+                options.localityOrDefault(),
+                options.zonesOrDefault(),
+                options.shardsOrDefault(),
+                List.of(),
+                List.of(),
+                0,
+                List.of(),
+                new HostReport.Details(options, List.of()));
+        return new HostAdmission(
+                CLUSTER, machines.values().stream().map(machine -> machine.row).toList(), first);
     }
 
     private void initiate(String name, Machine machine, String address) {
@@ -352,6 +379,7 @@ final class SimulatedHosts {
                         .as("the other copies of %s", order.address())
                         .noneMatch(state::isReceiving);
                 machine.copies.put(set, new Copy(order.address()));
+                startedCopies++;
             }
         } else if (copy != null && primary(set).equals(Optional.of(copy.address)) && !order.retired()) {
             if (order.change() != null && order.step() != groups.get(set).finishedStep) {

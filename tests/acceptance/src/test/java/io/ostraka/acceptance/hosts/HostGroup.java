@@ -30,6 +30,7 @@ import java.util.Map;
 import java.util.Optional;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicReference;
+import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.BsonDocument;
@@ -152,6 +153,17 @@ final class HostGroup implements AutoCloseable {
             throw new AssertionError("The cluster did not settle: " + last.get(), e);
         }
         return (Document) last.get();
+    }
+
+    /** Waits for a condition whose commands can fail meanwhile, as during an election. */
+    static void await(BooleanSupplier condition) {
+        Awaiting.await(Duration.ofMinutes(2), () -> {
+            try {
+                return condition.getAsBoolean();
+            } catch (MongoException notYet) {
+                return false;
+            }
+        });
     }
 
     @Override

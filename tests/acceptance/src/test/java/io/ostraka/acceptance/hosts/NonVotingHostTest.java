@@ -3,7 +3,6 @@ package io.ostraka.acceptance.hosts;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
-import com.mongodb.MongoException;
 import com.mongodb.ReadPreference;
 import com.mongodb.TagSet;
 import com.mongodb.WriteConcern;
@@ -11,16 +10,13 @@ import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
-import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.Directories;
 import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostRow;
 import java.io.IOException;
 import java.nio.file.Path;
-import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
-import java.util.function.BooleanSupplier;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Tag;
@@ -32,7 +28,7 @@ import org.junit.jupiter.api.io.TempDir;
 @NullMarked
 @Timeout(600)
 class NonVotingHostTest {
-    private static final HostProfile REPORTS = new HostProfile("reports", null, null, 0);
+    private static final HostProfile REPORTS = new HostProfile("reports", null, null, 0, null);
     private static final ReadPreference TAGGED =
             ReadPreference.secondary(new TagSet(new com.mongodb.Tag("locality", "reports")));
 
@@ -59,7 +55,7 @@ class NonVotingHostTest {
             orders.insertOne(new Document("_id", 0));
             hosts.start(3, REPORTS);
             assertThat(awaitMembers(admin, 2, 1, 1)).containsExactly("shard0");
-            await(() -> orders.withReadPreference(TAGGED).countDocuments() == 1);
+            HostGroup.await(() -> orders.withReadPreference(TAGGED).countDocuments() == 1);
 
             hosts.start(1, 1);
             hosts.start(2, 0);
@@ -77,16 +73,16 @@ class NonVotingHostTest {
             assertThatThrownBy(() -> hosts.start(3, 1)).hasMessageContaining("asks for no shard");
             hosts.start(2, 0);
             hosts.start(3, HostProfile.OMITTED);
-            await(() -> orders.withReadPreference(TAGGED).countDocuments() == 2);
+            HostGroup.await(() -> orders.withReadPreference(TAGGED).countDocuments() == 2);
 
             hosts.stop(3);
             Directories.delete(hosts.directory(3));
             hosts.start(3, HostProfile.OMITTED);
-            await(() -> orders.withReadPreference(TAGGED).countDocuments() == 2);
+            HostGroup.await(() -> orders.withReadPreference(TAGGED).countDocuments() == 2);
             assertThat(awaitMembers(admin, 4, 3, 2)).containsExactly("shard0", "shard1");
             checkConfiguration(hosts);
 
-            await(() -> admin.run("{removeHost: '" + hosts.address(3) + "'}")
+            HostGroup.await(() -> admin.run("{removeHost: '" + hosts.address(3) + "'}")
                     .get("state")
                     .equals("completed"));
             assertThat(HostGroup.awaitSettled(admin, 3, 3).getList("replicaSets", Document.class))
@@ -109,7 +105,7 @@ class NonVotingHostTest {
     /** Returns the replica sets of the last host, once it has so many secondaries and the cluster has settled. */
     private static List<String> awaitMembers(Admin admin, int hosts, int voters, int members) {
         List<String> sets = new ArrayList<>();
-        await(() -> {
+        HostGroup.await(() -> {
             Document host = HostGroup.awaitSettled(admin, hosts, voters)
                     .getList("hosts", Document.class)
                     .getLast();
@@ -122,15 +118,5 @@ class NonVotingHostTest {
             return sets.size() == members;
         });
         return sets;
-    }
-
-    private static void await(BooleanSupplier condition) {
-        Awaiting.await(Duration.ofMinutes(2), () -> {
-            try {
-                return condition.getAsBoolean();
-            } catch (MongoException notYet) {
-                return false;
-            }
-        });
     }
 }

@@ -108,6 +108,25 @@ class PreviousHostTest {
         }
     }
 
+    @Test
+    void aReplacementNeedsOnlyAConfigServerPrimaryOfThisRelease() throws IOException {
+        try (MixedHosts hosts = new MixedHosts(root, ChildProcess.freePorts(3 * MixedHosts.PORTS_PER_HOST));
+                MongoClient client = MixedHosts.connectTo(hosts.address(1))) {
+            hosts.start(0, PREVIOUS);
+            hosts.init(PREVIOUS);
+            hosts.start(1, CURRENT, "--replace=" + hosts.address(2));
+            await(() -> hosts.output(1).contains("--replace needs a newer config server primary"));
+            hosts.stop(0);
+            hosts.start(0, CURRENT);
+            await(() -> hosts.output(1).contains("The cluster has no such host"));
+
+            hosts.stop(1);
+            hosts.start(1, CURRENT, "--replace=" + hosts.address(0));
+            Admin admin = new Admin(client);
+            await(() -> host(admin.run("{listHosts: 1}"), 0).get("host").equals(hosts.address(1)));
+        }
+    }
+
     private static Document host(Document listed, int number) {
         List<Document> hosts = listed.getList("hosts", Document.class);
         return hosts.get(number);

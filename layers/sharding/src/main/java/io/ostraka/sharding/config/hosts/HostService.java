@@ -17,10 +17,10 @@ import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.hosts.HostAdmission;
 import io.ostraka.sharding.hosts.HostListing;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostPlanner;
-import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostRow.State;
@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -260,15 +259,15 @@ public final class HostService {
                     "Host %s runs release %s, which cannot read this cluster's data format. Upgrade it, and keep its directory.",
                     report.address(), report.version());
         }
-        checkOptions(report);
+        report.requested().checkFormat(services.store().formatVersion());
         Optional<HostRow> known = registry.host(report.address());
-        if (!known.equals(Optional.of(rowOf(report)))) {
+        if (!known.equals(Optional.of(admission(report).row()))) {
             boolean joins =
                     known.filter(host -> host.hostId().equals(report.hostId())).isEmpty();
             if (joins) {
                 checkReachable(report, operation);
             }
-            registry.change(operation, _ -> admit(report, joins));
+            registry.change(operation, state -> admit(report, joins, state));
         }
         registry.record(report);
         return Records.encode(HostOrders.to(
@@ -279,34 +278,8 @@ public final class HostService {
                 services.store().formatVersion()));
     }
 
-    private Optional<HostRow> former(HostReport report) {
-        return registry.host(report.address())
-                .filter(host -> host.hostId().equals(report.hostId()) || host.state() != State.REMOVED);
-    }
-
-    private void checkOptions(HostReport report) {
-        HostProfile requested = report.requested();
-        requested
-                .placementOption()
-                .ifPresent(option -> DataFormat.HOST_PLACEMENT.require(
-                        option, services.store().formatVersion()));
-        Optional<String> conflict = former(report).map(HostProfile::of).flatMap(requested::conflictWith);
-        if (conflict.isPresent()) {
-            throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "The cluster rejects the options of host %s. %s", report.address(), conflict.get());
-        }
-    }
-
-    /** An emptied host takes the place and the options of its former self, also in a removal that has not completed. */
-    private HostRow rowOf(HostReport report) {
-        Optional<HostRow> former = former(report);
-        HostProfile profile = report.profile(former.map(HostProfile::of).orElse(null));
-        return HostRow.of(
-                report.address(),
-                report.hostId(),
-                registry.cluster(),
-                profile,
-                former.map(HostRow::state).orElse(State.ACTIVE));
+    private HostAdmission admission(HostReport report) {
+        return new HostAdmission(registry.cluster(), registry.hosts(), report);
     }
 
     private void checkReachable(HostReport report, Operation operation) {
@@ -330,7 +303,7 @@ public final class HostService {
                 report.address(), problem);
     }
 
-    private List<CatalogStore.Change> admit(HostReport report, boolean joins) {
+    private List<CatalogStore.Change> admit(HostReport report, boolean joins, HostsState state) {
         for (HostRow other : registry.hosts()) {
             if (other.state() != State.REMOVED && other.overlaps(report.address())) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
@@ -343,13 +316,15 @@ public final class HostService {
                         report.address(), other.address());
             }
         }
+        HostAdmission admission = admission(report);
+        List<CatalogStore.Change> changes = new ArrayList<>(registry.forgetFormer(report.address()));
+        changes.addAll(store(admission.row(), joins ? "addHost" : "changeHost"));
+        admission.startedRemoval(state.placement()).ifPresent(old -> changes.addAll(store(old, "removeHost.start")));
         if (joins) {
             registry.noteJoin();
+            registry.record(report); // The planner must not take a new replacement for a lost one.
         }
-        return Stream.concat(
-                        registry.forgetFormer(report.address()).stream(),
-                        store(rowOf(report), joins ? "addHost" : "changeHost").stream())
-                .toList();
+        return changes;
     }
 
     private BsonDocument remove(Removal removal, Operation operation) {
