@@ -5,6 +5,7 @@ import java.util.List;
 import java.util.stream.IntStream;
 import org.bson.codecs.pojo.annotations.BsonId;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * A document of {@code config.hosts}.
@@ -13,6 +14,9 @@ import org.jspecify.annotations.NullMarked;
  * @param hostId changes when the host's directory is emptied
  * @param cluster the ID that {@code ostraka init} or a restore has given to the hosts
  * @param shards the number of shards that the host asks for
+ * @param votes 0 if its members do not vote; otherwise null
+ * @param replaces the address of the host in whose place it has joined. It stays, so that the host can restart with that option.
+ * @param replacedBy the address of the host that takes over its members, while it is being removed
  */
 @NullMarked
 public record HostRow(
@@ -22,7 +26,10 @@ public record HostRow(
         String locality,
         List<String> zones,
         int shards,
-        State state) {
+        State state,
+        @Nullable Integer votes,
+        @Nullable String replaces,
+        @Nullable String replacedBy) {
     public static final String COLLECTION = "hosts";
     public static final int MAX_MEMBERS = 19;
 
@@ -33,8 +40,36 @@ public record HostRow(
         REMOVED
     }
 
+    public static HostRow of(String address, String hostId, String cluster, HostProfile profile, State state) {
+        return new HostRow(
+                address,
+                hostId,
+                cluster,
+                profile.localityOrDefault(),
+                profile.zonesOrDefault(),
+                profile.shardsOrDefault(),
+                state,
+                profile.isVoting() ? null : profile.votes(),
+                profile.replacedHost().orElse(null),
+                null);
+    }
+
+    /** Returns this host in another state, which ends its replacement. */
     public HostRow with(State next) {
-        return new HostRow(address, hostId, cluster, locality, zones, shards, next);
+        return of(address, hostId, cluster, HostProfile.of(this), next);
+    }
+
+    HostRow withReplacement(@Nullable String host) {
+        return new HostRow(address, hostId, cluster, locality, zones, shards, state, votes, replaces, host);
+    }
+
+    /** Whether another host is taking over this one's members. That ends with the removal of either. */
+    boolean isReplacedBy(HostRow other) {
+        return other.address.equals(replacedBy) && address.equals(other.replaces) && other.state == State.ACTIVE;
+    }
+
+    public boolean isVoting() {
+        return votes == null;
     }
 
     /** Returns the addresses at which the members of a host can listen. */

@@ -47,6 +47,10 @@ public final class HostsState {
             return row.state() == HostRow.State.ACTIVE;
         }
 
+        boolean isVoting() {
+            return row.isVoting();
+        }
+
         boolean isRemoved() {
             return row.state() == HostRow.State.REMOVED;
         }
@@ -82,6 +86,8 @@ public final class HostsState {
     private final String cluster;
     private final Map<String, Host> hosts = new TreeMap<>();
     private final Map<String, Host> byMember = new HashMap<>();
+    private final Map<String, Host> replacements = new HashMap<>();
+    private final Set<String> replacing = new HashSet<>();
     private final Map<String, HostReport.Leading> leading = new HashMap<>();
     private final Set<String> boundZones;
     private final List<ManagedSet> sets;
@@ -116,6 +122,15 @@ public final class HostsState {
                 if (host.isUp() && member.leading() != null) {
                     leading.merge(member.set(), member.leading(), (a, b) -> newer.compare(a, b) < 0 ? b : a);
                 }
+            }
+        }
+        for (Host host : all) {
+            Host replacement = host.row().replacedBy() == null
+                    ? null
+                    : hosts.get(host.row().replacedBy());
+            if (replacement != null && host.row().isReplacedBy(replacement.row())) {
+                replacements.put(host.address(), replacement);
+                replacing.add(replacement.address());
             }
         }
         Set<String> recorded = new HashSet<>();
@@ -192,7 +207,7 @@ public final class HostsState {
                 .toList();
     }
 
-    HostPlacement placement() {
+    public HostPlacement placement() {
         return placement;
     }
 
@@ -200,9 +215,51 @@ public final class HostsState {
         return replaceAfterMillis;
     }
 
+    /** Returns the host that was started to take over another one's members, until that removal has ended. */
+    Optional<Host> replacementOf(Host host) {
+        return Optional.ofNullable(replacements.get(host.address()));
+    }
+
+    /** Whether a host is taking over another one's members, and so should get no others. */
+    boolean isReplacing(Host host) {
+        return replacing.contains(host.address());
+    }
+
+    /** Whether the replacement of a host is away, but not for so long that the members should go elsewhere. */
+    boolean awaitsReplacement(Host host) {
+        return replacementOf(host)
+                .filter(next -> !next.isUp() && next.silenceMillis() < patience())
+                .isPresent();
+    }
+
+    /** Returns the time that a new member or host gets to start, however soon an operator wants lost ones replaced. */
+    long patience() {
+        return Math.max(replaceAfterMillis, 60_000);
+    }
+
     /** Returns the host of a member, or empty for a member that an operator has added elsewhere. */
     Optional<Host> hostOf(String member) {
         return Optional.ofNullable(byMember.get(member));
+    }
+
+    /** Whether a member is on a host with {@code --votes 0}, and no operator has given it a vote, as in a forced reconfiguration. */
+    boolean isNonVoter(ManagedSet set, String member) {
+        Host host = byMember.get(member);
+        return host != null
+                && !host.isVoting()
+                && view(set)
+                        .flatMap(view -> view.member(member))
+                        .filter(PrimaryView.Entry::votes)
+                        .isEmpty();
+    }
+
+    /** Returns the members of a replica set, except the non-voting ones on hosts. */
+    List<String> voters(ManagedSet set) {
+        return voters(set, set.members());
+    }
+
+    List<String> voters(ManagedSet set, List<String> members) {
+        return members.stream().filter(member -> !isNonVoter(set, member)).toList();
     }
 
     boolean isOn(String member, HostRow host) {
@@ -270,9 +327,11 @@ public final class HostsState {
                 && local(set, member).filter(HostReport.Local::failedEntry).isEmpty();
     }
 
-    /** Whether over a third of the hosts are away. A host without members, or one that is being removed, is not missed. */
+    /** Whether over a third of the voting hosts are away. A host without members, or one that is being removed, is not missed. */
     boolean isMassOutage() {
-        List<Host> active = hosts.values().stream().filter(Host::isActive).toList();
+        List<Host> active = hosts.values().stream()
+                .filter(host -> host.isActive() && host.isVoting())
+                .toList();
         long up = active.stream().filter(Host::isUp).count();
         long away = active.stream()
                 .filter(host -> !host.isUp() && !setsOn(host.row()).isEmpty())
@@ -280,10 +339,11 @@ public final class HostsState {
         return 3 * away > up + away;
     }
 
-    /** Whether a host with members has been away for less than the time after which they are rebuilt. */
+    /** Whether a host with voters has been away for less than the time after which they are rebuilt. */
     boolean expectsRepairs() {
         return hosts.values().stream()
                 .anyMatch(host -> !host.isUp()
+                        && host.isVoting()
                         && host.silenceMillis() < replaceAfterMillis
                         && !setsOn(host.row()).isEmpty());
     }

@@ -16,6 +16,8 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.TreeMap;
 import java.util.TreeSet;
+import java.util.stream.IntStream;
+import org.bson.Document;
 import org.bson.types.ObjectId;
 
 /**
@@ -43,21 +45,23 @@ final class SimulatedHosts {
         private HostReport report;
         private int reportedAt;
 
+        void restart(HostProfile options) {
+            row = admission(row.address(), row.hostId(), options).row();
+        }
+
         void clearZones() {
-            row = new HostRow(
-                    row.address(), row.hostId(), CLUSTER, row.locality(), List.of(), row.shards(), row.state());
+            restart(new HostProfile(null, List.of(), null));
         }
 
         void wipe() {
             copies.clear();
-            row = new HostRow(
-                    row.address(), "id" + ids++, CLUSTER, row.locality(), row.zones(), row.shards(), row.state());
+            row = admission(row.address(), "id" + ids++, HostProfile.OMITTED).row();
         }
     }
 
     static final class Copy {
         private final String address;
-        private int ticksLeft = 2;
+        int ticksLeft = 2;
         boolean failedEntry;
 
         Copy(String address) {
@@ -70,6 +74,10 @@ final class SimulatedHosts {
         final Map<String, Integer> heard = new TreeMap<>();
 
         final Set<String> voters = new TreeSet<>();
+
+        /** The members that are configured without a vote, and whether each has finished its initial sync. */
+        final Map<String, Boolean> nonVoters = new TreeMap<>();
+
         String preferred;
         int finishedStep;
         int version;
@@ -82,6 +90,8 @@ final class SimulatedHosts {
     final Set<String> boundZones = new TreeSet<>();
     HostPlacement placement = HostPlacement.DEFAULT;
 
+    int startedCopies;
+
     /** Runs after each tick, to check what must hold throughout. */
     Runnable invariant = () -> {};
 
@@ -92,9 +102,24 @@ final class SimulatedHosts {
     private int ids;
 
     Machine add(String locality, List<String> zones, int asked) {
+        return add(new HostProfile(locality, zones, asked));
+    }
+
+    Machine addNonVoting(String locality, String... zones) {
+        return add(new HostProfile(locality, List.of(zones), null, 0, null));
+    }
+
+    Machine replace(Machine old) {
+        return add(HostProfile.OMITTED.replacing(old.row.address()));
+    }
+
+    /** Starts a new host, or throws what the config servers would. */
+    Machine add(HostProfile options) {
+        HostAdmission admission = admission("h" + ids + ":100", "id" + ids, options);
         Machine machine = new Machine();
-        machine.row =
-                new HostRow("h" + ids + ":100", "id" + ids++, CLUSTER, locality, zones, asked, HostRow.State.ACTIVE);
+        machine.row = admission.row();
+        admission.startedRemoval(placement).ifPresent(old -> machines.get(old.address()).row = old);
+        ids++;
         machines.put(machine.row.address(), machine);
         newestJoinedAt = now + 1;
         if (groups.isEmpty()) {
@@ -104,6 +129,24 @@ final class SimulatedHosts {
                     HostRow.memberAddresses(machine.row.address()).getFirst());
         }
         return machine;
+    }
+
+    private HostAdmission admission(String address, String hostId, HostProfile options) {
+        HostReport first = new HostReport(
+                address,
+                hostId,
+                null,
+                "",
+                options.localityOrDefault(),
+                options.zonesOrDefault(),
+                options.shardsOrDefault(),
+                List.of(),
+                List.of(),
+                0,
+                List.of(),
+                new HostReport.Details(options, List.of()));
+        return new HostAdmission(
+                CLUSTER, machines.values().stream().map(machine -> machine.row).toList(), first);
     }
 
     private void initiate(String name, Machine machine, String address) {
@@ -140,6 +183,12 @@ final class SimulatedHosts {
         return List.copyOf(groups.getOrDefault(set, new Group()).voters);
     }
 
+    /** Gives a non-voting member a vote, as an operator can. */
+    void promote(String set, String member) {
+        groups.get(set).nonVoters.remove(member);
+        groups.get(set).voters.add(member);
+    }
+
     Optional<String> primary(String set) {
         List<String> working = working(set);
         return Optional.ofNullable(groups.get(set))
@@ -168,7 +217,8 @@ final class SimulatedHosts {
                         member.getKey(),
                         group.voters.contains(member.getKey()),
                         working.contains(member.getKey()),
-                        (now - member.getValue()) * TICK_MILLIS))
+                        (now - member.getValue()) * TICK_MILLIS,
+                        group.nonVoters.getOrDefault(member.getKey(), false) ? Boolean.TRUE : null))
                 .toList();
         return new PrimaryView(primary(set).orElseThrow(), set, 1, group.version, entries, List.of());
     }
@@ -189,6 +239,24 @@ final class SimulatedHosts {
             run(1);
             quiet = before.equals(sets) ? quiet + 1 : 0;
         }
+    }
+
+    List<Machine> start(int hosts, String... zones) {
+        List<Machine> added = IntStream.range(0, hosts)
+                .mapToObj(_ -> add("", List.of(zones), 1))
+                .toList();
+        settle();
+        return added;
+    }
+
+    Document listed() {
+        return new HostListing(state(), Map.of()).list();
+    }
+
+    List<String> problems() {
+        return listed().getList("problems", Document.class).stream()
+                .map(problem -> problem.getString("code"))
+                .toList();
     }
 
     private void tick() {
@@ -235,7 +303,9 @@ final class SimulatedHosts {
                 group.heard.put(member, now);
             }
             if (led && copy.isPresent() && copy.get().ticksLeft > 0 && --copy.get().ticksLeft == 0) {
-                group.voters.add(member);
+                if (group.nonVoters.replace(member, true) == null) {
+                    group.voters.add(member);
+                }
             }
         }
     }
@@ -309,6 +379,7 @@ final class SimulatedHosts {
                         .as("the other copies of %s", order.address())
                         .noneMatch(state::isReceiving);
                 machine.copies.put(set, new Copy(order.address()));
+                startedCopies++;
             }
         } else if (copy != null && primary(set).equals(Optional.of(copy.address)) && !order.retired()) {
             if (order.change() != null && order.step() != groups.get(set).finishedStep) {
@@ -333,6 +404,12 @@ final class SimulatedHosts {
                                     sets.get(set), state.hostOf(change.add()).orElseThrow()))
                             .as("%s in its zone", change)
                             .isTrue();
+                    assertThat(change.changesVoters())
+                            .as("%s votes", change)
+                            .isEqualTo(machineOf(change.add()).row.isVoting());
+                    if (!change.changesVoters()) {
+                        group.nonVoters.put(change.add(), false);
+                    }
                     group.heard.put(change.add(), now);
                     group.version++;
                 }
@@ -341,6 +418,7 @@ final class SimulatedHosts {
                 int before = working(set).size();
                 group.heard.remove(change.remove());
                 group.voters.remove(change.remove());
+                group.nonVoters.remove(change.remove());
                 group.version++;
                 // A failure during the step may have lowered the number, but the removal must not.
                 assertThat(working(set).size())
@@ -349,6 +427,7 @@ final class SimulatedHosts {
             }
             case FINISH -> {
                 group.preferred = change.preferred() == null ? group.preferred : change.preferred();
+                assertThat(group.nonVoters.keySet()).noneMatch(member -> member.equals(group.preferred));
                 group.finishedStep = order.step();
             }
             case AWAIT_CATCH_UP, AWAIT_OTHERS -> {}

@@ -89,6 +89,50 @@ class PreviousHostTest {
         }
     }
 
+    @Test
+    void aNonVotingHostJoinsOnlyInTheNewFormat() throws IOException {
+        try (MixedHosts hosts = new MixedHosts(root, ChildProcess.freePorts(3 * MixedHosts.PORTS_PER_HOST));
+                MongoClient client = MixedHosts.connectTo(hosts.address(0))) {
+            Admin admin = new Admin(client);
+            hosts.start(0, PREVIOUS);
+            hosts.init(PREVIOUS);
+            for (Release release : List.of(PREVIOUS, CURRENT)) {
+                hosts.stop(0);
+                hosts.start(0, release);
+                hosts.start(1, CURRENT, "--votes=0");
+                await(() -> hosts.output(1).contains("--votes 0 needs data format 12"));
+                hosts.stop(1);
+                assertThat(admin.run("{listHosts: 1}").getList("hosts", Document.class))
+                        .hasSize(1);
+            }
+
+            hosts.start(1, CURRENT);
+            await(() -> admin.run("{setFeatureCompatibilityVersion: '8.0', confirm: true}")
+                    .containsKey("ok"));
+            await(() -> admin.run("{listHosts: 1}").toJson().contains("SECONDARY"));
+            assertThat(host(admin.run("{listHosts: 1}"), 1)).containsEntry("votes", 0);
+        }
+    }
+
+    @Test
+    void aReplacementNeedsOnlyAConfigServerPrimaryOfThisRelease() throws IOException {
+        try (MixedHosts hosts = new MixedHosts(root, ChildProcess.freePorts(3 * MixedHosts.PORTS_PER_HOST));
+                MongoClient client = MixedHosts.connectTo(hosts.address(1))) {
+            hosts.start(0, PREVIOUS);
+            hosts.init(PREVIOUS);
+            hosts.start(1, CURRENT, "--replace=" + hosts.address(2));
+            await(() -> hosts.output(1).contains("--replace needs a newer config server primary"));
+            hosts.stop(0);
+            hosts.start(0, CURRENT);
+            await(() -> hosts.output(1).contains("The cluster has no such host"));
+
+            hosts.stop(1);
+            hosts.start(1, CURRENT, "--replace=" + hosts.address(0));
+            Admin admin = new Admin(client);
+            await(() -> host(admin.run("{listHosts: 1}"), 0).get("host").equals(hosts.address(1)));
+        }
+    }
+
     private static Document host(Document listed, int number) {
         List<Document> hosts = listed.getList("hosts", Document.class);
         return hosts.get(number);

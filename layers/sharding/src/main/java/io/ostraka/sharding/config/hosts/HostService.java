@@ -17,10 +17,10 @@ import io.ostraka.core.task.TaskScope;
 import io.ostraka.core.task.Trigger;
 import io.ostraka.sharding.catalog.CatalogStore;
 import io.ostraka.sharding.config.services.ConfigServices;
+import io.ostraka.sharding.hosts.HostAdmission;
 import io.ostraka.sharding.hosts.HostListing;
 import io.ostraka.sharding.hosts.HostOrders;
 import io.ostraka.sharding.hosts.HostPlanner;
-import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.sharding.hosts.HostReport;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.sharding.hosts.HostRow.State;
@@ -38,7 +38,6 @@ import java.util.Optional;
 import java.util.Set;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.function.Supplier;
-import java.util.stream.Stream;
 import org.bson.BsonDocument;
 import org.bson.BsonInt32;
 import org.bson.BsonString;
@@ -174,7 +173,7 @@ public final class HostService {
         Set<String> localities = registry.storedLocalities();
         if (wanted.hasPreferredLocality() && !localities.contains(wanted.preferredLocality())) {
             throw ErrorCode.BAD_VALUE.because(
-                    "Invalid value for cluster parameter %s: no host has the locality '%s'. The localities are %s.",
+                    "Invalid value for cluster parameter %s: no voting host has the locality '%s'. The localities are %s.",
                     HostPlacement.NAME, wanted.preferredLocality(), localities);
         }
     }
@@ -260,14 +259,15 @@ public final class HostService {
                     "Host %s runs release %s, which cannot read this cluster's data format. Upgrade it, and keep its directory.",
                     report.address(), report.version());
         }
+        report.requested().checkFormat(services.store().formatVersion());
         Optional<HostRow> known = registry.host(report.address());
-        if (!known.equals(Optional.of(rowOf(report)))) {
+        if (!known.equals(Optional.of(admission(report).row()))) {
             boolean joins =
                     known.filter(host -> host.hostId().equals(report.hostId())).isEmpty();
             if (joins) {
                 checkReachable(report, operation);
             }
-            registry.change(operation, _ -> admit(report, joins));
+            registry.change(operation, state -> admit(report, joins, state));
         }
         registry.record(report);
         return Records.encode(HostOrders.to(
@@ -278,19 +278,8 @@ public final class HostService {
                 services.store().formatVersion()));
     }
 
-    /** An emptied host takes the place and the options of its former self, also in a removal that has not completed. */
-    private HostRow rowOf(HostReport report) {
-        Optional<HostRow> former = registry.host(report.address())
-                .filter(host -> host.hostId().equals(report.hostId()) || host.state() != State.REMOVED);
-        HostProfile profile = report.profile(former.map(HostProfile::of).orElse(null));
-        return new HostRow(
-                report.address(),
-                report.hostId(),
-                registry.cluster(),
-                profile.localityOrDefault(),
-                profile.zonesOrDefault(),
-                profile.shardsOrDefault(),
-                former.map(HostRow::state).orElse(State.ACTIVE));
+    private HostAdmission admission(HostReport report) {
+        return new HostAdmission(registry.cluster(), registry.hosts(), report);
     }
 
     private void checkReachable(HostReport report, Operation operation) {
@@ -314,7 +303,7 @@ public final class HostService {
                 report.address(), problem);
     }
 
-    private List<CatalogStore.Change> admit(HostReport report, boolean joins) {
+    private List<CatalogStore.Change> admit(HostReport report, boolean joins, HostsState state) {
         for (HostRow other : registry.hosts()) {
             if (other.state() != State.REMOVED && other.overlaps(report.address())) {
                 throw ErrorCode.ILLEGAL_OPERATION.because(
@@ -327,13 +316,15 @@ public final class HostService {
                         report.address(), other.address());
             }
         }
+        HostAdmission admission = admission(report);
+        List<CatalogStore.Change> changes = new ArrayList<>(registry.forgetFormer(report.address()));
+        changes.addAll(store(admission.row(), joins ? "addHost" : "changeHost"));
+        admission.startedRemoval(state.placement()).ifPresent(old -> changes.addAll(store(old, "removeHost.start")));
         if (joins) {
             registry.noteJoin();
+            registry.record(report); // The planner must not take a new replacement for a lost one.
         }
-        return Stream.concat(
-                        registry.forgetFormer(report.address()).stream(),
-                        store(rowOf(report), joins ? "addHost" : "changeHost").stream())
-                .toList();
+        return changes;
     }
 
     private BsonDocument remove(Removal removal, Operation operation) {
