@@ -3,6 +3,7 @@ package io.ostraka.console;
 import com.sun.net.httpserver.HttpExchange;
 import com.sun.net.httpserver.HttpServer;
 import com.sun.net.httpserver.HttpsServer;
+import io.ostraka.command.admin.HostProbes;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.dispatch.LocalConnection;
 import io.ostraka.core.error.CommandException;
@@ -17,6 +18,7 @@ import java.util.Map;
 import java.util.Set;
 import java.util.concurrent.ExecutorService;
 import java.util.concurrent.Executors;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import org.bson.Document;
 import org.jspecify.annotations.NullMarked;
@@ -113,13 +115,8 @@ public final class HttpEndpoint implements AutoCloseable {
                             .whyNotReady()
                             .map(reason -> Response.text(503, reason))
                             .orElseGet(() -> Response.text(200, "ready"));
-                case "/health/restartable" ->
-                    first.health()
-                            .restartCheck()
-                            .map(check -> check.get()
-                                    .map(reason -> Response.text(503, reason))
-                                    .orElseGet(() -> Response.text(200, "restartable")))
-                            .orElseGet(() -> Response.text(404, "Only a host of 'ostraka start' has this check."));
+                case "/health/restartable" -> probeHost(first, HttpEndpoint::restartable);
+                case "/health/caught-up" -> probeHost(first, HttpEndpoint::caughtUp);
                 default ->
                     logins.asUser(exchange, first.dispatcher(), (user, login) -> serve(exchange, first, user, login));
             };
@@ -129,6 +126,25 @@ public final class HttpEndpoint implements AutoCloseable {
             LogEvent.log(LOG.atError(), 20_000_482, "The HTTP request for {path} failed", path, bug);
             return Response.text(500, "Internal error. See the server's log.");
         }
+    }
+
+    private static Response probeHost(MonitoredProcess process, Function<HostProbes, Response> probe) {
+        return process.health()
+                .hostProbes()
+                .map(probe)
+                .orElseGet(() -> Response.text(404, "Only a host of 'ostraka start' has this check."));
+    }
+
+    private static Response restartable(HostProbes host) {
+        return host.whyNotRestartable()
+                .map(obstacle -> Response.text(obstacle.lasting() ? 409 : 503, obstacle.reason()))
+                .orElseGet(() -> Response.text(200, "restartable"));
+    }
+
+    private static Response caughtUp(HostProbes host) {
+        return host.whyNotCaughtUp()
+                .map(reason -> Response.text(503, reason))
+                .orElseGet(() -> Response.text(200, "caught up"));
     }
 
     private Response serve(HttpExchange exchange, MonitoredProcess process, LocalConnection user, String login) {

@@ -8,9 +8,7 @@ import io.ostraka.server.log.ServerLog;
 import io.ostraka.server.options.OptionError;
 import io.ostraka.server.options.ServerSettings;
 import io.ostraka.wire.client.ClusterClient;
-import io.ostraka.wire.replicaset.ReplicaSetClient;
 import java.util.List;
-import java.util.Map;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
@@ -26,18 +24,16 @@ final class AdminCommand {
     private AdminCommand() {}
 
     static ExitCode run(Console console, List<String> arguments) {
-        if (arguments.size() != 3) {
-            throw new OptionError("admin-command takes a member's configuration file, [SET/]HOST:PORT and a command.");
+        if (arguments.size() != 2) {
+            throw new OptionError(
+                    "admin-command takes a member's configuration file and HOST:PORT, and reads a command from standard input.");
         }
-        String target = arguments.get(1);
-        RawDocument command = RawDocument.of(BsonDocument.parse(arguments.get(2)));
+        RawDocument command = RawDocument.of(BsonDocument.parse(console.readInput()));
         try (ServerLog _ = ServerLog.open(Optional.empty(), true, ServerLog.Rotation.RENAME, 0, console.err());
                 ClusterClient client = connect(arguments.getFirst())) {
             Operation operation =
                     Operation.ofProcess("admin-command", "admin", Deadline.in(Clock.SYSTEM, TIMEOUT_MILLIS));
-            RawDocument reply = target.contains("/")
-                    ? new ReplicaSetClient(client, target).run("admin", command, Map.of(), true, operation)
-                    : client.run(target, "admin", command, operation);
+            RawDocument reply = client.run(arguments.get(1), "admin", command, operation);
             console.out().println(reply.toBson().toJson());
             return ExitCode.CLEAN;
         }

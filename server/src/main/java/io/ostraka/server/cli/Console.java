@@ -3,7 +3,9 @@ package io.ostraka.server.cli;
 import io.ostraka.core.Allowed;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.process.Watchdog;
+import java.io.IOException;
 import java.io.PrintStream;
+import java.io.UncheckedIOException;
 import java.lang.reflect.Proxy;
 import java.nio.charset.StandardCharsets;
 import java.time.Duration;
@@ -29,6 +31,15 @@ final class Console {
 
     PrintStream out() {
         return out;
+    }
+
+    /** Reads standard input to its end. */
+    String readInput() {
+        try {
+            return new String(System.in.readAllBytes(), StandardCharsets.UTF_8);
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     PrintStream err() {

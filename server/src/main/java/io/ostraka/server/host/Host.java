@@ -1,6 +1,7 @@
 package io.ostraka.server.host;
 
 import io.ostraka.command.admin.Health;
+import io.ostraka.command.admin.HostProbes;
 import io.ostraka.command.admin.MonitoredProcess;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.command.dispatch.CommandRequirements;
@@ -9,9 +10,6 @@ import io.ostraka.command.dispatch.Fields;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
-import io.ostraka.core.operation.Async;
-import io.ostraka.core.operation.Deadline;
-import io.ostraka.core.operation.Operation;
 import io.ostraka.core.task.Task;
 import io.ostraka.core.task.TaskRunner;
 import io.ostraka.core.task.TaskScope;
@@ -41,7 +39,6 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.OptionalLong;
 import java.util.Set;
-import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.locks.ReentrantLock;
 import java.util.stream.Collectors;
@@ -55,7 +52,6 @@ import org.slf4j.LoggerFactory;
 public final class Host implements AutoCloseable {
     private static final Logger LOG = LoggerFactory.getLogger("CONTROL");
     private static final Duration KEPT_DATA_INTERVAL = Duration.ofSeconds(3);
-    private static final long RESTART_CHECK_MILLIS = 6_000;
 
     private static final String OTHER_CLUSTER =
             "The config servers at the addresses that this host knows belong to another cluster. This host may hold the only copy of some data, so keep its directory. See docs/runbooks/outdated-host.md.";
@@ -96,7 +92,7 @@ public final class Host implements AutoCloseable {
     private final Task reporting;
     private final Task comparing;
     private final Map<String, HostedMember> members = new ConcurrentHashMap<>();
-    private CompletableFuture<Optional<String>> restartCheck = CompletableFuture.completedFuture(Optional.empty());
+    private final HostChecks checks;
     private final ReentrantLock changing = new ReentrantLock();
     private volatile StartParameters memberParameters = StartParameters.DEFAULT;
     private volatile boolean closed;
@@ -115,7 +111,8 @@ public final class Host implements AutoCloseable {
         peers = new Peers(settings.process(), new HostIntroduction(this, ""));
         kept = new KeptData(settings.directory(), peers);
         room = new HostRoom(settings);
-        reporter = new HostReporter(this);
+        checks = new HostChecks(this, tasks);
+        reporter = new HostReporter(this, checks);
     }
 
     /**
@@ -184,7 +181,7 @@ public final class Host implements AutoCloseable {
         for (String code : HostProblems.CODES) {
             router.router().health().add(() -> problems.warning(code));
         }
-        router.router().health().setRestartCheck(this::whyNotRestartable);
+        router.router().health().setHostProbes(checks);
         if (!init.isUnfinished()) {
             startStoredMembers();
         }
@@ -401,30 +398,12 @@ public final class Host implements AutoCloseable {
                 : Optional.empty();
     }
 
-    /** Returns why a restart would now cost a replica set its majority. Concurrent callers share one check, as they need no login. */
-    public Optional<String> whyNotRestartable() {
-        return sharedRestartCheck().join();
+    public HostProbes probes() {
+        return checks;
     }
 
-    private synchronized CompletableFuture<Optional<String>> sharedRestartCheck() {
-        if (restartCheck.isDone()) {
-            restartCheck = Async.supply("restart-check", this::checkRestart);
-        }
-        return restartCheck;
-    }
-
-    private Optional<String> checkRestart() {
-        Operation operation =
-                Operation.ofProcess("restartable", "admin", Deadline.in(settings.clock(), RESTART_CHECK_MILLIS));
-        long needed = Peers.inParallel(
-                        List.copyOf(members.values()), tasks.operation(), member -> member.isDispensable(operation))
-                .stream()
-                .filter(dispensable -> !dispensable)
-                .count();
-        return needed == 0
-                ? Optional.empty()
-                : Optional.of(
-                        "Without this host, " + needed + " of its replica sets would have no caught-up majority.");
+    List<HostedMember> members() {
+        return List.copyOf(members.values());
     }
 
     public List<MonitoredProcess> monitored() {

@@ -48,6 +48,7 @@ final class HostReporter implements Task.Step {
     private record Received(HostOrders orders, Deadline valid) {}
 
     private final Host host;
+    private final HostChecks checks;
     private final HostDirectory directory;
     private final Clock clock;
     private volatile @Nullable Received received;
@@ -58,8 +59,9 @@ final class HostReporter implements Task.Step {
     private int asked;
     private boolean recalled;
 
-    HostReporter(Host host) {
+    HostReporter(Host host, HostChecks checks) {
         this.host = host;
+        this.checks = checks;
         directory = host.directory();
         clock = host.settings().clock();
     }
@@ -93,8 +95,10 @@ final class HostReporter implements Task.Step {
                     .orElseGet(() -> findCluster(operation));
             recallOptions(servers, operation);
             Deadline valid = Deadline.in(clock, HostsState.AWAY_MILLIS);
-            HostOrders orders = host.peers().report(host.report(), servers, operation);
+            HostReport report = host.report();
+            HostOrders orders = host.peers().report(report, servers, operation);
             host.obey(orders);
+            checks.noteReply(report, orders);
             received = new Received(orders, valid);
             removed = orders.removed();
             otherCluster = false;

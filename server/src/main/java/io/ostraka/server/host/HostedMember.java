@@ -372,18 +372,24 @@ final class HostedMember {
         return true;
     }
 
-    /** Whether the replica set would keep a caught-up majority if this member stopped now. */
-    boolean isDispensable(Operation operation) {
+    /** Returns whether the replica set needs this member now, to keep a caught-up majority. */
+    HostChecks.Need need(Operation operation) {
         Optional<String> primary = running()
                 .flatMap(found -> found.member().set().primary())
                 .or(() -> order().map(HostOrders.Order::primary));
         try {
-            return primary.map(
+            PrimaryView seen = primary.map(
                             found -> host.peers().primary(set, found, operation).view())
-                    .map(found -> found.member(address).isEmpty() || found.keepsMajorityWithout(address))
-                    .orElse(false);
+                    .orElse(null);
+            if (seen == null) {
+                return HostChecks.Need.MAJORITY;
+            }
+            if (seen.member(address).isEmpty() || seen.keepsMajorityWithout(address)) {
+                return HostChecks.Need.NONE;
+            }
+            return seen.voters() == 1 ? HostChecks.Need.SOLE_VOTER : HostChecks.Need.MAJORITY;
         } catch (CommandException e) {
-            return false;
+            return HostChecks.Need.MAJORITY;
         }
     }
 

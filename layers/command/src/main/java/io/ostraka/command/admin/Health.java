@@ -86,16 +86,15 @@ public final class Health {
     private final List<Supplier<Optional<Problem>>> checks = new CopyOnWriteArrayList<>();
     private volatile Supplier<Optional<Expiry>> certificateExpiry = Optional::empty;
 
-    private volatile Optional<Supplier<Optional<String>>> restartCheck = Optional.empty();
+    private volatile Optional<HostProbes> hostProbes = Optional.empty();
 
-    /** Sets the check that returns why this process must not be restarted now. Like a readiness message, that names no host. */
-    public void setRestartCheck(Supplier<Optional<String>> check) {
-        restartCheck = Optional.of(check);
+    public void setHostProbes(HostProbes probes) {
+        hostProbes = Optional.of(probes);
     }
 
-    /** Only the router of a host has this check. */
-    public Optional<Supplier<Optional<String>>> restartCheck() {
-        return restartCheck;
+    /** Only the router of a host has these checks. */
+    public Optional<HostProbes> hostProbes() {
+        return hostProbes;
     }
 
     /** Adds a check, which must not contact other processes. */

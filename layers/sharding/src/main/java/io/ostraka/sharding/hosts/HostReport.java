@@ -78,7 +78,7 @@ public record HostReport(
         /** An empty member that no primary has contacted for this long does not delay other copies. */
         private static final long FIRST_CONTACT_MILLIS = 30_000;
 
-        boolean isReceivingCopy() {
+        public boolean isReceivingCopy() {
             return state == MemberState.STARTUP2
                     || (stateMillis < FIRST_CONTACT_MILLIS
                             && (state == MemberState.STARTUP || (state == MemberState.DOWN && error == null)));
@@ -112,7 +112,7 @@ public record HostReport(
         return details == null ? remembered : details.requested().over(stored).over(remembered);
     }
 
-    Optional<Local> member(String set) {
+    public Optional<Local> member(String set) {
         return members.stream().filter(member -> member.set().equals(set)).findFirst();
     }
 }

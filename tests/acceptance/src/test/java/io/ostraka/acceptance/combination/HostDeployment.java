@@ -86,7 +86,8 @@ final class HostDeployment implements Deployment, AutoCloseable {
     private void awaitSettled() {
         Awaiting.await(
                 PATIENCE,
-                () -> hosts.stream().allMatch(host -> host.whyNotRestartable().isEmpty()));
+                () -> hosts.stream()
+                        .allMatch(host -> host.probes().whyNotRestartable().isEmpty()));
         await(
                 json("{listHosts: 1}"),
                 reply -> InitClient.isSettled(reply)

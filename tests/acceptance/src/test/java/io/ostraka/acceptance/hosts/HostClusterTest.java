@@ -10,6 +10,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.backup.ToolRun;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
+import io.ostraka.command.admin.HostProbes;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.file.Directories;
 import io.ostraka.server.host.Host;
@@ -51,17 +52,18 @@ class HostClusterTest {
             Host first = hosts.start(0, 1);
             hosts.init(0);
             things(client).insertOne(new Document("_id", 1));
-            assertThat(first.whyNotRestartable()).isPresent();
+            assertThat(first.probes().whyNotRestartable()).get().matches(HostProbes.Obstacle::lasting);
+            Awaiting.await(() -> first.probes().whyNotCaughtUp().isEmpty());
             admin.run("{setClusterParameter: {hostReplacement: {afterSeconds: 5}}}");
 
             hosts.start(1, 0);
             hosts.start(2, 0);
             assertThatThrownBy(() -> hosts.init(2)).hasMessageContaining("already belongs to");
             assertThat(HostGroup.awaitSettled(admin, 3, 3)).containsEntry("survivesHostLoss", true);
-            Awaiting.await(() -> first.whyNotRestartable().isEmpty());
+            Awaiting.await(() -> first.probes().whyNotRestartable().isEmpty());
 
             hosts.stop(2);
-            assertThat(first.whyNotRestartable()).isPresent();
+            assertThat(first.probes().whyNotRestartable()).get().matches(obstacle -> !obstacle.lasting());
             Host replacement = hosts.start(3, 1);
             Awaiting.await(() -> replacement.memberOf("shard0").isPresent()
                     && replacement.memberOf("config").isPresent());
@@ -84,6 +86,14 @@ class HostClusterTest {
             assertThat(things(client).countDocuments()).isEqualTo(2);
             assertThat(admin.run("{clusterOverview: 1}").getList("hosts", Document.class))
                     .hasSize(3);
+
+            assertThat(admin.run(new Document("removeHost", hosts.address(2)).append("cancel", true)))
+                    .containsEntry("state", "cancelled");
+            admin.run(new Document("removeHost", hosts.address(1)));
+            Awaiting.await(() -> hosts.get(2).memberOf("shard0").isPresent()
+                    && hosts.get(2).memberOf("config").isPresent()
+                    && hosts.get(2).probes().whyNotCaughtUp().isEmpty());
+            assertThat(things(client).countDocuments()).isEqualTo(2);
         }
     }
 
@@ -97,6 +107,7 @@ class HostClusterTest {
                     .get()
                     .asString()
                     .contains("has not");
+            assertThat(host.probes().whyNotCaughtUp()).isPresent();
             hosts.init(0);
             assertThatThrownBy(() -> hosts.init(0)).hasMessageContaining("already belongs to a cluster");
             assertThatThrownBy(() -> Host.start(hosts.settings(0, hosts.directory(0), 0)))

@@ -9,8 +9,11 @@ import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.server.host.HostDirectory;
 import io.ostraka.sharding.hosts.HostProfile;
+import java.io.File;
 import java.nio.file.Path;
+import java.util.ArrayList;
 import java.util.List;
+import java.util.regex.Pattern;
 import java.util.stream.IntStream;
 import java.util.stream.Stream;
 import org.bson.Document;
@@ -79,6 +82,41 @@ class HostRestoreTest {
             assertThat(admin.config("shards").countDocuments()).isEqualTo(2);
             assertThat(HostDirectory.member(hosts.directory(1), zoned)).doesNotExist();
             assertThat(HostDirectory.member(hosts.directory(2), zoned)).doesNotExist();
+        }
+    }
+
+    @Test
+    void eachHostCanRestoreItsOwnPart() {
+        Path archive = directory.resolve("archive");
+        backUpZonedCluster(archive);
+        String time = Pattern.compile("(\\d+:\\d+)\\)")
+                .matcher(ToolRun.succeeds("backup", "--verify", archive))
+                .results()
+                .toList()
+                .getLast()
+                .group(1);
+        try (HostGroup hosts = new HostGroup(directory, 3);
+                MongoClient client = MongoClients.create(hosts.uri(2))) {
+            for (int host = 0; host < 3; host++) {
+                Path target = directory.resolve("part" + host);
+                List<Object> restore = new ArrayList<>(List.of("restore", "--from", archive, "--to", target));
+                for (int each = 0; each < 3; each++) {
+                    restore.add("--start-on=" + hosts.address(each));
+                    restore.add("--zones=" + hosts.address(each) + "=eu");
+                }
+                restore.addAll(List.of("--time", time, "--only", "localhost:1"));
+                assertThat(ToolRun.fails(restore.toArray())).contains("--only must name a host");
+                restore.set(restore.size() - 1, hosts.address(host));
+                ToolRun.succeeds(restore.toArray());
+                File[] built = target.toFile().listFiles();
+                assertThat(built).hasSize(1);
+                assertThat(built[0].toPath().resolve("members").toFile().list()).hasSize(1);
+                assertThat(built[0].renameTo(hosts.directory(host).toFile())).isTrue();
+                hosts.start(host, HostProfile.OMITTED);
+            }
+            HostGroup.awaitSettled(new Admin(client), 3, 3);
+            assertThat(client.getDatabase("d").getCollection("things").countDocuments())
+                    .isOne();
         }
     }
 }

@@ -64,7 +64,7 @@ class NonVotingHostTest {
             assertThatThrownBy(() -> admin.run("{setClusterParameter: {placement: {preferredLocality: 'reports'}}}"))
                     .hasMessageContaining("no voting host");
             checkConfiguration(hosts);
-            assertThat(hosts.get(3).whyNotRestartable()).isEmpty();
+            assertThat(hosts.get(3).probes().whyNotRestartable()).isEmpty();
 
             // Half of the members of each shard are down, but only a third of the voters.
             hosts.stop(2, 3);

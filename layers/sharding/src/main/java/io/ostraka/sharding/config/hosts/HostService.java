@@ -330,19 +330,13 @@ public final class HostService {
     private BsonDocument remove(Removal removal, Operation operation) {
         var _ = settledState(operation);
         State before = known(removal.host()).state();
-        if (removal.cancel() && before == State.REMOVED) {
-            throw ErrorCode.ILLEGAL_OPERATION.because(
-                    "The removal of %s has completed. To use that machine again, start a host with a new directory.",
-                    removal.host());
-        }
-        State from = removal.cancel() ? State.DRAINING : State.ACTIVE;
         registry.change(operation, _ -> {
             HostRow host = known(removal.host());
-            return host.state() != from
-                    ? List.of()
-                    : removal.cancel()
-                            ? store(host.with(State.ACTIVE), "removeHost.cancel")
-                            : store(host.with(State.DRAINING), "removeHost.start");
+            if (!removal.cancel()) {
+                return host.state() == State.ACTIVE ? store(host.with(State.DRAINING), "removeHost.start") : List.of();
+            }
+            // A removed host returns as one that was away while its members were rebuilt.
+            return host.state() == State.ACTIVE ? List.of() : store(host.with(State.ACTIVE), "removeHost.cancel");
         });
         HostRow host = known(removal.host());
         Document reply = switch (host.state()) {
