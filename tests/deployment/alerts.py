@@ -31,14 +31,14 @@ class Prometheus(threading.Thread):
 
     @staticmethod
     def configuration():
-        values = values_option(VALUES | {"serviceMonitor": {"enabled": True, "secret": "monitor"}})
-        (monitor,) = render(CHART, values, "--show-only=templates/servicemonitor.yaml")
+        values = values_option(VALUES | {"monitoring": {"secret": "monitor", "serviceMonitor": True}})
+        (monitor,) = render(CHART, values, "--show-only=templates/monitoring.yaml")
         (endpoint,) = monitor["spec"]["endpoints"]
         job = {
             "job_name": "db",  # The Prometheus Operator names the job after the Service.
             "scheme": endpoint["scheme"],
             "tls_config": {"ca_file": "ca.crt", "server_name": endpoint["tlsConfig"]["serverName"]},
-            "basic_auth": {"username": "root", "password": PASSWORD},
+            "basic_auth": {"username": "monitor", "password": PASSWORD},
             "file_sd_configs": [{"files": ["targets.json"]}],
             "relabel_configs": [
                 {"target_label": rule["targetLabel"], "replacement": rule["replacement"]} for rule in endpoint["relabelings"]

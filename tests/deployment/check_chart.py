@@ -1,23 +1,28 @@
-"""A secured cluster from the Helm chart is upgraded, resized and backed up under checked writes, with slow DNS."""
+"""A secured cluster from the Helm chart is restarted, resized and backed up under checked writes, with slow DNS."""
 
 import ssl
 import time
+from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
 
 from alerts import Prometheus
 from containers import GATEWAY
 from control_plane import CORE, api, certificate, helm, kubectl, shorten_certificate
+from pods import delete_pods
 from release import (
     ARCHIVE,
     CHART,
     DOMAIN,
+    WAIT,
     Writer,
+    all_ready,
     assert_fails,
     connect,
     forward,
     install,
     job_succeeds,
     last_log,
+    listed_hosts,
     log,
     prepare_backups,
     put_certificate,
@@ -25,82 +30,95 @@ from release import (
     start_kubernetes,
     upgrade,
 )
-from support import PASSWORD, ROOT, fill, run, shards, wait_for
-
-RELEASE_0_4 = "a0508614"
+from support import PASSWORD, fill, shards, wait_for
 
 
-def install_previous_chart():
-    run("git", "-C", ROOT, "archive", f"--output={Path.cwd()}/previous.tar", RELEASE_0_4, "packaging/helm")
-    run("tar", "-xf", "previous.tar")
-    values = {"shards": 1, "zones": {"shard1": ["eu"]}, "loadBalancer": {"enabled": True}}
+def install_and_reject():
     backup = ARCHIVE | {"schedule": "0 0 29 2 *", "to": "s3://backups/db"}
-    install(values | {"backup": backup}, "packaging/helm/ostraka")
-    other_branches = "serviceMonitor.enabled=true,serviceMonitor.secret=s,antiAffinity.required=false"
-    helm("lint", "--strict", CHART, "--values=values.json", "--set", other_branches)
-    assert_fails("schema", upgrade, "shards=0")
-    assert_fails("cannot change", upgrade, "shard.members=5")
+    install({"loadBalancer": {"enabled": True}, "localityFromNode": True, "networkPolicy": {"enabled": True}, "backup": backup})
+    other_branches = "monitoring.serviceMonitor=true,monitoring.alerts=true,monitoring.dashboard=true,antiAffinity.required=false"
+    helm("lint", "--strict", CHART, "--values=values.json", "--set", other_branches + ",sidecars[0].name=a,extraVolumes[0].name=b")
+    assert_fails("schema", upgrade, "replicas=2")
+    for setting, reason in (("replicas=1", "below 3"), ("tlsSecret=", "cannot change")):
+        assert_fails("db-prepare", upgrade, setting)
+        assert reason in last_log("db-prepare")
+    assert not node.stopped
+
+
+def assert_restarted(*numbers):
+    assert node.stopped == [f"db-{number}" for number in numbers], node.stopped
+    node.stopped.clear()
 
 
 def roll():
-    with connect("config-0", directConnection=True) as member:
-        primary = member.admin.command("hello")["primary"].split(".")[0]
-    assert_fails("--cascade=orphan db-shard0", upgrade, "shard.storage=200Gi")
-    kubectl("delete", "statefulset", "--cascade=orphan", "db-shard0")
+    assert {name: host["locality"] for name, host in listed_hosts(client).items()} == {f"db-{i}": f"zone{i}" for i in range(3)}
+    kubectl("delete", "statefulset", "--cascade=orphan", "db")
     writer.slowest = 0
-    upgrade("image.tag=next,shard.storage=200Gi")
-    log(f"Restarted {node.stopped}; the slowest write took {writer.slowest:.1f} s")
-    # The target of 3 s depends on the machine's load. This limit catches a lost majority, which would wait for DNS.
-    assert writer.slowest < node.network.dns_delay / 3
-    size = "--output=jsonpath={.spec.volumeClaimTemplates[0].spec.resources.requests.storage}"
-    assert kubectl("get", "statefulset", "db-shard0", size) == "200Gi"
-    assert [name.split("-")[1] for name in node.stopped] == ["config"] * 3 + ["shard0"] * 3 + ["router"] * 2
-    assert node.stopped[2] == primary
-    node.stopped.clear()
+    upgrade("image.tag=next,storage=200Gi")
+    log(f"The slowest write took {writer.slowest:.1f} s")
+    # This limit catches a lost majority, which would wait for DNS.
+    assert writer.slowest < node.network.dns_delay / 2
+    assert_restarted(2, 1, 0)
     prometheus.assert_none_fired()
 
 
+def roll_while_one_is_down():
+    node.held.add("db-0")
+    delete_pods("db-0")
+    with ThreadPoolExecutor() as threads:
+        rollout = threads.submit(upgrade, "podAnnotations.restarted=again")
+        wait_for("the rollout", lambda: "deletionTimestamp" in api(f"{CORE}/pods/db-2")["metadata"])
+        rounds = writer.rounds
+        wait_for("writes beside the waiting pod", lambda: writer.rounds > rounds + 60)
+        assert_restarted(0)
+        node.held.clear()
+        rollout.result()
+    assert sorted(set(node.stopped) - {"db-0"}) == ["db-1", "db-2"], node.stopped
+    node.stopped.clear()
+
+
+def survive_bad_rollout():
+    certificate("misnamed", "DNS:*.example.org")
+    put_certificate("misnamed")
+    assert_fails("", upgrade, "tlsSecret=misnamed", "--timeout=90s")
+    assert_restarted(2)
+    prometheus.await_alert("MemberUnreachable", replica_set="config")
+    helm("rollback", "db", *WAIT)
+    assert_restarted(2)
+
+
+def lose_volume():
+    node.empty_volumes("db-0")
+    wait_for("the new pod", all_ready, 600)
+    assert client.admin.command("listHosts")["survivesHostLoss"]
+    assert_restarted(0)
+
+
 def grow():
-    upgrade("shards=2")
-    assert shards(client)["shard1"]["tags"] == ["eu"]
-    client.admin.command("moveChunk", "shop.orders", find={"_id": 0}, to="shard1")
+    upgrade("replicas=4")
+    assert len(listed_hosts(client)) == 4
+    wait_for("the new shard", lambda: len(shards(client)) == 4)
+    client.admin.command("moveChunk", "shop.orders", find={"_id": 0}, to=max(shards(client)))
+    assert_restarted()
 
 
 def shrink():
-    upgrade("shards=1")
-    assert list(shards(client)) == ["shard0"]
-    wait_for("the pods to stop", lambda: "shard1" not in kubectl("get", "pods"))
-    assert kubectl("get", "persistentvolumeclaims", "--output=name").count("shard1") == 3
-    assert sorted(node.stopped) == ["db-shard1-0", "db-shard1-1", "db-shard1-2"], node.stopped
-    node.stopped.clear()
+    upgrade("replicas=3")
+    assert sorted(shards(client)) == ["shard0", "shard1", "shard2"]
+    assert sorted(listed_hosts(client)) == ["db-0", "db-1", "db-2"]
+    wait_for("the pod to stop", lambda: node.stopped)
+    assert_restarted(3)
+    assert kubectl("get", "persistentvolumeclaims", "--output=name").count("data-db-") == 4
 
 
-def stop_rollout(setting, reason):
-    assert_fails("db-roll", upgrade, f"{setting},rolloutStepSeconds=45")
-    (verdict,) = (line for line in last_log("db-roll").splitlines() if line.startswith("The rollout has stopped"))
-    log(verdict)
-    assert reason in verdict
-
-
-def roll_back(pods):
-    helm("rollback", "db", "--timeout=10m")
-    assert len(set(node.stopped)) == pods, node.stopped
-    node.stopped.clear()
-
-
-def survive_bad_rollouts():
-    stop_rollout("shard.extraArgs={--misspelled}", "is not ready: it does not reply")
-    roll_back(pods=1)
-
-    certificate("misnamed", "DNS:*.example.org")
-    put_certificate("misnamed")
-    stop_rollout("tlsSecret=misnamed", "is not ready: This member is not ready")
-    prometheus.await_alert("MemberUnreachable", replica_set="config")
-    roll_back(pods=1)
-
-    put_secret("other-keys", {"keyfile": "anotherKeyThatIsLongEnough", "root-password": PASSWORD})
-    stop_rollout("secret=other-keys", "two-step rotation")
-    roll_back(pods=0)
+def rotate_key():
+    for keys in ("- aKeyThatIsLongEnoughForATest\n- anotherKeyThatIsLongEnough\n", "anotherKeyThatIsLongEnough"):
+        put_secret("keys", {"keyfile": keys, "root-password": PASSWORD})
+        node.refresh_secrets()
+        reloads = {pod.name: Path(f"{pod.name}.log").read_text().count("Reloaded the key file") for pod in node.present()}
+        for name, before in reloads.items():
+            wait_for(f"the key of {name}", lambda name=name, before=before: Path(f"{name}.log").read_text().count("Reloaded the key file") > before)
+    assert not node.stopped
 
 
 def renew_certificate(seconds=None):
@@ -117,7 +135,7 @@ def renew_certificate(seconds=None):
 
 def outlive_certificates():
     def log_in_until(deadline):
-        with connect("router-0") as fresh:
+        with connect(0) as fresh:
             assert fresh.shop.orders.find_one()
         time.sleep(5)
         return time.time() > deadline
@@ -134,7 +152,7 @@ def outlive_certificates():
 
 def read_through_balancer():
     (port,) = api(f"{CORE}/services/db-balanced")["spec"]["ports"]
-    forward(port["port"], f"db-router-0.{DOMAIN}:{port['targetPort']} send-proxy-v2")
+    forward(port["port"], f"db-0.{DOMAIN}:{port['targetPort']} send-proxy-v2")
     node.network.publish(f"db-balanced.{DOMAIN}", GATEWAY)
     with connect("balanced", loadBalanced=True) as balanced:
         wait_for("the balancer", lambda: len(list(balanced.shop.orders.find(batch_size=30))) >= 100)
@@ -148,17 +166,21 @@ def back_up():
 
 
 node = start_kubernetes()
-install_previous_chart()
-client = connect("router-0", "router-1")
+install_and_reject()
+client = connect(0, 1, 2)
 writer = Writer(fill(client))
 prometheus = Prometheus(node)
 node.network.dns_delay = 30
 roll()
-survive_bad_rollouts()
+node.network.dns_delay = 0
+roll_while_one_is_down()
+survive_bad_rollout()
+lose_volume()
 outlive_certificates()
+rotate_key()
 grow()
 shrink()
-grow()  # The shard returns on its retained volumes.
+grow()  # The host returns on its retained volume.
 read_through_balancer()
 back_up()
 writer.check()

@@ -1,6 +1,8 @@
-"""The services of the Compose file, as Compose resolves them, form a secured cluster that survives a restart."""
+"""The services of the Compose file, as Compose resolves them, form a secured cluster that survives a restart and a lost host."""
 
 import json
+import shutil
+from pathlib import Path
 
 from containers import IMAGE, Network, volume
 from pymongo import MongoClient
@@ -27,25 +29,41 @@ def healthy():
     return all(launch(name, services[name]["healthcheck"]["test"][1:]).wait() == 0 for name in servers)
 
 
-def connect():
-    return MongoClient("router", username="root", password=PASSWORD, tlsCAFile="keys/ca.pem")
+def connect(*hosts):
+    return MongoClient(list(hosts), username="root", password=PASSWORD, tlsCAFile="host-keys/ca.pem")
 
 
-def assembled():
-    with connect() as client:
-        return len(shards(client)) == 2
+def start_all():
+    assert launch("keys").wait() == 0
+    shutil.rmtree("tmp/init", ignore_errors=True)
+    processes = {name: launch(name) for name in servers}
+    wait_for("the health checks", healthy, 400)
+    return processes
+
+
+def stop_all(processes):
+    for process in processes.values():
+        process.terminate()
+    assert all(process.wait(60) == 0 for name, process in processes.items() if name != "init")
 
 
 servers = services.keys() - {"keys"}
-for restarted in (False, True):
-    assert launch("keys").wait() == 0
-    processes = [launch(name) for name in servers]
-    wait_for("the health checks", healthy)
-    wait_for("two shards", assembled)
-    with connect() as client:
-        if not restarted:
-            fill(client)
-        assert client.shop.orders.count_documents({}) == 100
-    for process in processes:
-        process.terminate()
-    assert all(process.wait(60) == 0 for process in processes)
+(volume("config", 0, 0, 0o755) / "data").touch()
+assert launch("keys").wait() == 1
+assert "Compose file of 0.8.0" in Path("keys.log").read_text()
+Path("config/data").unlink()
+
+running = start_all()
+with connect("host1") as client:
+    assert len(shards(client)) == 3
+    fill(client)
+stop_all(running)
+
+shutil.rmtree("host1")
+running = start_all()
+with connect("host1", "host3") as client:
+    wait_for("the rebuilt host", lambda: client.admin.command("listHosts")["survivesHostLoss"])
+    running.pop("host2").kill()
+    client.shop.orders.insert_many([{"_id": -i} for i in range(1, 21)])
+    assert client.shop.orders.count_documents({}) == 120
+stop_all(running)

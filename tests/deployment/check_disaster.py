@@ -1,4 +1,4 @@
-"""A cluster from the Helm chart loses two sites, then its disks, and is restored. Each fault raises an alert."""
+"""A cluster from the Helm chart loses two hosts, then its disks, and is restored. Each fault raises an alert."""
 
 from datetime import UTC, datetime
 from pathlib import Path
@@ -21,12 +21,8 @@ from release import (
 )
 from support import PASSWORD, fill, shards, wait_for
 
-SETS = ("config", "shard0", "shard1")
+PODS = ("db-0", "db-1", "db-2")
 LOCATION = "s3://backups/db"
-
-
-def members(name, *numbers):
-    return [f"db-{name}-{number}" for number in numbers or range(3)]
 
 
 def documents(client):
@@ -59,23 +55,26 @@ def archive_writes():
     return writer.model(), datetime.now(UTC)
 
 
-def lose_two_sites():
-    lost = [*(pod for name in SETS for pod in members(name, 0, 1)), "db-router-0"]
-    for name in SETS:
-        with connect(f"{name}-0", replicaSet=name) as replica_set:
-            replica_set.admin.command("appendOplogNote", data={"msg": "every site has the migration"}, writeConcern={"w": 3})
-    node.kill(*lost)
+def lose_two_hosts():
+    def has_caught_up():
+        return all(replica_set["caughtUpVoters"] == 3 for replica_set in client.admin.command("listHosts")["replicaSets"])
+
+    wait_for("the last host to have the migration", has_caught_up)
+    node.kill("db-0", "db-1")
     prometheus.await_alert("NoPrimary", replica_set="config")
-    delete_pods("db-router-1")
-    wait_for("the new router", lambda: any(pod.name == "db-router-1" and pod.is_ready() for pod in node.present()))
-    # The driver's default timeout is no longer than the DNS delay.
-    options = {"readPreference": "secondaryPreferred", "serverSelectionTimeoutMS": 120_000}
-    with connect("router-1", username="reader", **options) as reader:
+    with connect(2, username="reader", readPreference="secondaryPreferred") as reader:
         assert documents(reader) == model
-        assert [reader.shop.orders.find_one(i) for i in range(100)] == model[:100]
-    log("A new router served a new login from the last site")
-    delete_pods(*lost)
-    wait_for("the sites", all_ready)
+    assert all(pod.is_ready() for pod in node.present() if pod.name == "db-2")
+    log("The last host served a new login")
+    delete_pods("db-0", "db-1")
+    wait_for("the hosts", all_ready)
+
+
+def start_cold():
+    node.kill(*PODS)
+    delete_pods(*PODS)
+    wait_for("the hosts", all_ready)
+    assert documents(client) == model
 
 
 def make_mistake():
@@ -88,55 +87,48 @@ def lose_everything():
     kubectl("scale", "deployment", "db-backup", "--replicas=0")
     wait_for("the backup to stop", lambda: "db-backup" not in kubectl("get", "pods"))
 
-    node.kill(*members("shard1"))
-    prometheus.await_alert("Down", pod="db-shard1-2")
-    delete_pods("db-shard1-2")
-    node.empty_volumes(*members("shard1", 0, 1))
-    prometheus.await_alert("NoPrimary", replica_set="shard1")
-    wait_for("the advice", lambda: "may be the only copy" in Path("db-shard1-0.log").read_text())
     prometheus.await_alert("BackupsStopped")
 
-    node.empty_volumes(*members("shard1"))
-    prometheus.await_alert("Problem", pod="db-shard1-.", code="rejectedShard")
-    node.empty_volumes(*members("config"))
-    prometheus.await_alert("Problem", pod="db-config-.", code="otherCluster")
+    node.empty_volumes(*PODS)
+    prometheus.await_alert("Down", pod="db-2")
+    assert_fails("", upgrade, "jobAnnotations.repeated=once", "--timeout=60s")
+    assert "so none is created" in last_log("db-setup")
+    assert not any(pod.is_ready() for pod in node.present() if pod.name in PODS)
 
-    helm("uninstall", "db")
-    kubectl("delete", "job", "db-hook", "db-roll", "--ignore-not-found")
-    labels = "app.kubernetes.io/name=ostraka,app.kubernetes.io/instance=db,app.kubernetes.io/component"
-    kubectl("delete", "pvc", "--selector", labels)
+    helm("uninstall", "db", "--wait", "--timeout=15m")
+    kubectl("delete", "pvc", "--selector", "app.kubernetes.io/name=ostraka,app.kubernetes.io/instance=db")
 
 
 def restore():
     source = ARCHIVE | {"from": LOCATION, "time": "2001-01-01T00:00:00Z"}
-    assert_fails("db-roll", install, {"restore": source})
-    assert "keeps failing" in last_log("db-roll")
-    wait_for("the reason", lambda: "No backup covers" in Path("db-shard0-0.log").read_text())
+    assert_fails("", install, {"restore": source}, "--timeout=30s")
+    wait_for("the reason", lambda: "No backup covers" in Path("db-0.log").read_text())
     upgrade(f"restore.time={moment.isoformat(timespec='milliseconds')}")
-    with connect("router-0", "router-1") as restored:
+    with connect(0, 1, 2) as restored:
         assert documents(restored) == model
         assert "count_1" in restored.shop.orders.index_information()
+        assert [shard["host"].count(",") for shard in shards(restored).values()] == [2, 2, 2]
         restored.shop.orders.insert_one({"_id": -1})
-        wait_for("the members", lambda: all(shard["host"].count(",") == 2 for shard in shards(restored).values()))
     log("Restored", len(model), "documents")
+    node.empty_volumes("db-0")
+    wait_for("the host to be rebuilt, not restored", all_ready, 600)
 
 
 def resume_backups():
-    node.network.dns_delay = 0
     upgrade("restore.from=,restore.time=," + backup_settings("s3://backups/restored"))
     assert "initContainers" not in kubectl("get", "pods", "--output=json")
     await_archived(datetime.now(UTC))
-    with connect("router-0", username="reader") as reader:
+    with connect(0, username="reader") as reader:
         assert documents(reader) == [{"_id": -1}, *model]
 
 
 node = start_kubernetes()
 install({})
-client = connect("router-0", "router-1")
+client = connect(0, 1, 2)
 prometheus = Prometheus(node)
-node.network.dns_delay = 30
 model, moment = archive_writes()
-lose_two_sites()
+lose_two_hosts()
+start_cold()
 make_mistake()
 lose_everything()
 restore()

@@ -1,44 +1,53 @@
-"""The laptop profile runs as a subchart under assigned user IDs, applied from "helm template" in Argo CD's order."""
+"""The laptop profile runs and grows as a subchart under assigned user IDs, applied from "helm template" in Argo CD's order."""
 
 import json
-from itertools import groupby
 from pathlib import Path
 
 from control_plane import helm, kubectl
-from release import CHART, VALUES, Writer, connect, job_succeeds, last_log, log, render, start_kubernetes, values_option
+from release import (
+    CHART,
+    VALUES,
+    Writer,
+    connect,
+    job_succeeds,
+    last_log,
+    listed_hosts,
+    log,
+    render,
+    start_kubernetes,
+    values_option,
+)
 from support import fill, run, shards, wait_for
 
-applied = {}
+applied = set()
 
 
-def annotation(manifest, name, default=None):
-    return manifest["metadata"].get("annotations", {}).get(f"argocd.argoproj.io/{name}", default)
-
-
-def wave(manifest):
-    return int(annotation(manifest, "sync-wave", 0))
+def hook_weight(manifest):
+    """Returns None unless Argo CD takes the object for a PreSync hook."""
+    annotations = manifest["metadata"].get("annotations", {})
+    return int(annotations.get("helm.sh/hook-weight", 0)) if "pre-install" in annotations.get("helm.sh/hook", "") else None
 
 
 def sync(*settings):
-    """Follows Argo CD's documented rules for waves, Sync hooks and pruning. Returns whether every hook succeeded."""
+    """Follows Argo CD's documented rules for Helm's hooks and for pruning. Returns whether every job succeeded."""
     log("Syncing", *settings)
     values = values_option({"ostraka": VALUES | {"enabled": True, "assignedUserIds": True}})
     manifests = render("parent", values, *(f"--set=ostraka.{setting}" for setting in settings))
-    wanted = {f"{manifest['kind']}/{manifest['metadata']['name']}": manifest for manifest in manifests}
-    assert len(wanted) == len(manifests)
-    for number, group in groupby(sorted(wanted, key=lambda name: wave(wanted[name])), lambda name: wave(wanted[name])):
-        for name in [name for name in applied if name not in wanted and wave(applied[name]) == number]:
-            kubectl("delete", name)
-            del applied[name]
-        for name in sorted(group, key=lambda name: name.startswith("Job/")):
-            hook = annotation(wanted[name], "hook") == "Sync"
-            if hook:
-                kubectl("delete", "--ignore-not-found", name)
-            kubectl("apply", "--filename=-", input=json.dumps(wanted[name]))
-            applied[name] = wanted[name]
-            if hook and not job_succeeds(wanted[name]["metadata"]["name"]):
-                return False
-    return True
+    named = {f"{manifest['kind']}/{manifest['metadata']['name']}": manifest for manifest in manifests}
+    assert len(named) == len(manifests)
+    hooks = sorted((name for name in named if hook_weight(named[name]) is not None), key=lambda name: hook_weight(named[name]))
+    for name in hooks:
+        kubectl("delete", "--ignore-not-found", name)
+        kubectl("apply", "--filename=-", input=json.dumps(named.pop(name)))
+    if not job_succeeds("db-prepare"):
+        return False
+    for name in applied - named.keys():
+        kubectl("delete", name)
+    applied.intersection_update(named)
+    for name, manifest in named.items():
+        kubectl("apply", "--filename=-", input=json.dumps(manifest))
+        applied.add(name)
+    return all(job_succeeds(name.removeprefix("Job/")) for name in named if name.startswith("Job/"))
 
 
 def write_parent_chart():
@@ -55,16 +64,17 @@ def write_parent_chart():
 
 node = start_kubernetes()
 write_parent_chart()
-assert sync("shards=2")
-client = connect("router-0")
+assert sync()
+client = connect(0)
 writer = Writer(fill(client))
+assert listed_hosts(client)["db-0"]["locality"] == ""
+assert sync()
+assert sync("replicas=3")
+wait_for("three shards", lambda: len(shards(client)) == 3)
+assert not node.stopped
 
-assert not sync("shards=2", "shard.members=3")
-assert "cannot change after the installation" in last_log("db-hook")
-assert kubectl("get", "statefulset", "db-shard0", "--output=jsonpath={.spec.replicas}") == "1"
-
-assert sync("shards=1")
-assert list(shards(client)) == ["shard0"]
-wait_for("the pod to stop", lambda: node.stopped == ["db-shard1-0"])
+assert not sync("replicas=1")
+assert "below 3" in last_log("db-prepare")
+assert kubectl("get", "statefulset", "db", "--output=jsonpath={.spec.replicas}") == "3"
 assert kubectl("get", "persistentvolumeclaims", "--output=json").count('"Prune=false,Delete=false"') == 3
 writer.check()

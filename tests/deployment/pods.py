@@ -21,6 +21,7 @@ PROBE_TLS.verify_mode = ssl.CERT_NONE
 
 # OpenShift gives such IDs to a pod that asks for none.
 ASSIGNED_IDS = {"runAsUser": 1000680000, "fsGroup": 1000680000}
+ZONES = 3
 
 
 def secret(name):
@@ -38,6 +39,10 @@ def delete_pods(*names):
     wait_for("the deletion", lambda: old.isdisjoint(pod["metadata"]["uid"] for pod in api(f"{CORE}/pods")["items"]))
 
 
+def expand(text, env):
+    return re.sub(r"\$\((\w+)\)", lambda match: env[match[1]], text)
+
+
 def write_files(directory, files, mode):
     for name, content in files.items():
         (directory / ".next").write_text(content)
@@ -46,16 +51,24 @@ def write_files(directory, files, mode):
 
 
 class Node(threading.Thread):
+    """Stands for all nodes. It starts no pod whose name is in held."""
+
     def __init__(self, network):
         super().__init__(daemon=True)
         self.network = network
         self.pods = {}
         self.stopped = []
+        self.held = set()
+        for number in range(ZONES):
+            labels = {"topology.kubernetes.io/zone": f"zone{number}"}
+            api("api/v1/nodes", "POST", {"metadata": {"name": f"node{number}", "labels": labels}})
 
     def run(self):
         while True:
             for manifest in api(f"{CORE}/pods")["items"]:
                 uid = manifest["metadata"]["uid"]
+                if uid not in self.pods and manifest["metadata"]["name"] in self.held:
+                    continue
                 if uid not in self.pods:
                     self.pods[uid] = Pod(manifest, self)
                     self.pods[uid].start()
@@ -76,7 +89,7 @@ class Node(threading.Thread):
         """Restarts pods after the loss of their disks."""
         self.kill(*names)
         for name in names:
-            shutil.rmtree(claim_directory(f"data-{name}") / "member")
+            shutil.rmtree(claim_directory(f"data-{name}") / "host")
         delete_pods(*names)
 
     def refresh_secrets(self):
@@ -99,9 +112,10 @@ class Pod(threading.Thread):
         self.process = None
         self.ids = ASSIGNED_IDS | self.spec["securityContext"]
         self.address = node.network.attach(self.host_names())
+        self.node_name = f"node{int(self.metadata['labels'].get('apps.kubernetes.io/pod-index', 0)) % ZONES}"
 
     def run(self):
-        api(f"{self.path}/binding", "POST", {"metadata": {"name": self.name}, "target": {"name": "node"}})
+        api(f"{self.path}/binding", "POST", {"metadata": {"name": self.name}, "target": {"name": self.node_name}})
         server = self.spec["restartPolicy"] == "Always"
         if all(self.initialize(container) for container in self.spec.get("initContainers", [])):
             code = self.run_container(self.container)
@@ -130,10 +144,13 @@ class Pod(threading.Thread):
 
     def run_container(self, container):
         self.process = self.launch(container)
+        started = "startupProbe" not in container
         while self.process.poll() is None and not self.deleted.wait(5 if self.is_ready() else 2):
-            probes = ["readinessProbe"] + ([] if self.is_ready() else ["startupProbe", "livenessProbe"])
             if container is self.container:
-                self.report("Running", all(self.probe(name) for name in probes if name in container))
+                started = started or (self.probe("startupProbe") and self.probe("livenessProbe"))
+                self.report("Running", started and ("readinessProbe" not in container or self.probe("readinessProbe")))
+        if self.process.poll() is None and "lifecycle" in container:
+            self.launch(container, container["lifecycle"]["preStop"]["exec"]["command"]).wait(self.spec["terminationGracePeriodSeconds"])
         self.process.terminate()
         return self.process.wait(60)
 
@@ -163,10 +180,10 @@ class Pod(threading.Thread):
         assert service["selector"].items() <= self.metadata["labels"].items()
         return f"{self.spec['hostname']}.{self.spec['subdomain']}.default.svc.cluster.local {self.name}"
 
-    def launch(self, container):
+    def launch(self, container, words=None):
         env = self.environment(container)
-        words = container["command"] + container.get("args", [])
-        command = [re.sub(r"\$\((\w+)\)", lambda match: env[match[1]], word) for word in words]
+        words = words or container["command"] + container.get("args", [])
+        command = [expand(word, env) for word in words]
         sources = {source["name"]: self.volume(source) for source in self.spec["volumes"]}
         mounts = [(sources[m["name"]], m["mountPath"], m.get("readOnly")) for m in container["volumeMounts"]]
         user = "{runAsUser}:{fsGroup}".format(**self.ids)
@@ -178,10 +195,12 @@ class Pod(threading.Thread):
             match variable.get("valueFrom"):
                 case {"fieldRef": {"fieldPath": "metadata.name"}}:
                     env[variable["name"]] = self.name
+                case {"fieldRef": {"fieldPath": "spec.nodeName"}}:
+                    env[variable["name"]] = self.node_name
                 case {"secretKeyRef": {"name": name, "key": key}}:
                     env[variable["name"]] = secret(name)[key]
                 case _:
-                    env[variable["name"]] = variable["value"]
+                    env[variable["name"]] = expand(variable["value"], env)
         return env
 
     def volume(self, source):
@@ -190,11 +209,12 @@ class Pod(threading.Thread):
         match source:
             case {"persistentVolumeClaim": {"claimName": name}}:
                 return volume(claim_directory(name), 0, group, 0o2775)
+            case {"secret": {"secretName": name, "optional": True}} if not api(f"{CORE}/secrets?fieldSelector=metadata.name={name}")["items"]:
+                pass
             case {"secret": {"secretName": name, "defaultMode": mode}}:
                 files = secret(name)
             case {"configMap": {"name": name, "defaultMode": mode}}:
-                found = api(f"{CORE}/configmaps?fieldSelector=metadata.name={name}")["items"]
-                files = found[0]["data"] if found or not source["configMap"].get("optional") else {}
+                files = api(f"{CORE}/configmaps/{name}")["data"]
             case {"projected": {"defaultMode": mode}}:
                 request = api(f"{CORE}/serviceaccounts/{self.spec['serviceAccountName']}/token", "POST", {"spec": {}})
                 files = {"token": request["status"]["token"], "ca.crt": Path("ca.crt").read_text()}

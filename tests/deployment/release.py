@@ -19,8 +19,10 @@ VALUES = {
     "image": {"repository": "ostraka"},
     "secret": "keys",
     "tlsSecret": "tls",
+    "monitoring": {"secret": "monitor"},
     "env": SMALL_JVM | {"AWS_EC2_METADATA_DISABLED": "true"},
 }
+WAIT = ("--wait", "--wait-for-jobs", "--timeout=20m")
 ARCHIVE = {"secret": "backup", "endpoint": f"http://{GATEWAY}:8333", "encrypt": True}
 
 
@@ -73,12 +75,14 @@ def abort(failure):
 def start_kubernetes():
     """Returns the node of a control plane that has the release's Secrets."""
     threading.excepthook = abort
-    node = Node(Network())
+    network = Network()
     start_control_plane()
+    node = Node(network)
     node.start()
     certificate("tls", f"DNS:*.{DOMAIN}")
     put_certificate("tls")
     put_secret("keys", {"keyfile": "aKeyThatIsLongEnoughForATest", "root-password": PASSWORD})
+    put_secret("monitor", {"username": "monitor", "password": PASSWORD})
     return node
 
 
@@ -103,14 +107,14 @@ def render(chart, *options):
     return json.loads("[" + text.replace("}\n{", "},{") + "]")
 
 
-def install(values, chart=CHART):
+def install(values, *options):
     log("Installing")
-    helm("install", "db", chart, values_option(VALUES | values), "--timeout=15m")
+    helm("install", "db", CHART, values_option(VALUES | values), *WAIT, *options)
 
 
 def upgrade(setting, *options):
     log("Upgrading with", setting)
-    helm("upgrade", "db", CHART, "--reuse-values", "--timeout=20m", "--set", setting, *options)
+    helm("upgrade", "db", CHART, "--reuse-values", *WAIT, "--set", setting, *options)
 
 
 def assert_fails(message, command, *arguments):
@@ -133,6 +137,11 @@ def job_succeeds(name):
         return {condition["type"] for condition in conditions} & {"Complete", "Failed"}
 
     return wait_for(f"the job {name}", outcome, 900) == {"Complete"}
+
+
+def listed_hosts(client):
+    """Returns the cluster's hosts by their pods' names."""
+    return {host["host"].split(".")[0]: host for host in client.admin.command("listHosts")["hosts"]}
 
 
 def last_log(job):

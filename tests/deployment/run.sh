@@ -38,7 +38,7 @@ build() {
 case $1 in
   build) build "${2:-}"; exit ;;
   compose | gitops) install kubernetes ;;
-  chart | disaster) install kubernetes haproxy seaweedfs prometheus ;;
+  chart | disaster | move) install kubernetes haproxy seaweedfs prometheus ;;
   dashboard) install prometheus ;;
   mongo) install node; bash "$here/mongo-image.sh" ;;
   arm) install arm ;;

@@ -8,7 +8,7 @@ import org.junit.jupiter.params.provider.ValueSource;
 @Tag("long")
 class ChartTest extends DeploymentChecks {
     @ParameterizedTest
-    @ValueSource(strings = {"chart", "gitops"})
+    @ValueSource(strings = {"chart", "gitops", "move"})
     void passes(String check) throws Exception {
         run(check);
     }
