@@ -9,6 +9,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.core.file.Directories;
 import io.ostraka.sharding.hosts.HostProfile;
@@ -66,8 +67,12 @@ class NonVotingHostTest {
             checkConfiguration(hosts);
             assertThat(hosts.get(3).whyNotRestartable()).isEmpty();
 
+            hosts.stop(3);
+            assertThat(admin.run("{clusterOverview: 1}")).containsEntry("survivesHostLoss", true);
+            orders.withWriteConcern(WriteConcern.W3).updateOne(new Document("_id", 0), Updates.set("seen", true));
+
             // Half of the members of each shard are down, but only a third of the voters.
-            hosts.stop(2, 3);
+            hosts.stop(2);
             orders.withWriteConcern(WriteConcern.MAJORITY).insertOne(new Document("_id", 1));
             assertThatThrownBy(() -> hosts.start(3, HostProfile.ofVotes(1))).hasMessageContaining("cannot change");
             assertThatThrownBy(() -> hosts.start(3, 1)).hasMessageContaining("asks for no shard");
