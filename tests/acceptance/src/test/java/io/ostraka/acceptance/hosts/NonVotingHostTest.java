@@ -67,6 +67,8 @@ class NonVotingHostTest {
             checkConfiguration(hosts);
             assertThat(hosts.get(3).whyNotRestartable()).isEmpty();
 
+            writeWhileLocked(hosts, client);
+
             hosts.stop(3);
             assertThat(admin.run("{clusterOverview: 1}")).containsEntry("survivesHostLoss", true);
             orders.withWriteConcern(WriteConcern.W3).updateOne(new Document("_id", 0), Updates.set("seen", true));
@@ -93,6 +95,24 @@ class NonVotingHostTest {
             assertThat(HostGroup.awaitSettled(admin, 3, 3).getList("replicaSets", Document.class))
                     .allMatch(set -> set.getList("members", String.class).size() == 3);
         }
+    }
+
+    /** The first member of the last host, that of the database's shard, replies but stores nothing meanwhile. */
+    private static void writeWhileLocked(HostGroup hosts, MongoClient client) {
+        String address = HostRow.memberAddresses(hosts.address(3)).getFirst();
+        MongoCollection<Document> events = client.getDatabase("shop").getCollection("events");
+        try (MongoClient direct = MongoClients.create(HostGroup.direct(address))) {
+            new Admin(direct).run("{fsync: 1, lock: true}");
+            for (int i = 0; i < 20; i++) {
+                events.withWriteConcern(i % 2 == 0 ? WriteConcern.MAJORITY : WriteConcern.W3)
+                        .insertOne(new Document("padding", "x".repeat(1 << 20)));
+            }
+            events.createIndex(new Document("kind", 1));
+            assertThat(events.withReadPreference(TAGGED).estimatedDocumentCount())
+                    .isZero();
+            new Admin(direct).run("{fsyncUnlock: 1}");
+        }
+        HostGroup.await(() -> events.withReadPreference(TAGGED).countDocuments() == 20);
     }
 
     private static void checkConfiguration(HostGroup hosts) {
