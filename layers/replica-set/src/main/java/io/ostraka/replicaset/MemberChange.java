@@ -53,7 +53,8 @@ public record MemberChange(
 
     /** Whether there is a new member that has yet to finish its initial sync. */
     public boolean awaitsNewMember(PrimaryView view) {
-        return add != null && !(changesVoters() ? view.isCaughtUp(add) : view.isListening(add));
+        // A recovery can have given a vote to a member that was added without one.
+        return add != null && !view.isCaughtUp(add) && (changesVoters() || !view.isListening(add));
     }
 
     public Action next(PrimaryView view) {

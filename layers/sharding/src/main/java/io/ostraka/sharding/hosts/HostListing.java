@@ -187,6 +187,7 @@ public final class HostListing {
         }
         if (host.isUp() && host.isActive() && !host.isVoting()) {
             reportMissingNonVoters(host, held);
+            reportVoters(row, held);
         }
         for (HostReport.Local member : host.members()) {
             if (host.isUp() && member.error() != null) {
@@ -227,6 +228,20 @@ public final class HostListing {
                 .append(
                         "keptData",
                         host.kept().stream().map(HostReport.Kept::directory).toList());
+    }
+
+    private void reportVoters(HostRow nonVoting, List<ManagedSet> held) {
+        for (ManagedSet set : held) {
+            if (set.step() == null
+                    && state.hasVoterOn(set, nonVoting)
+                    && replacements(set, nonVoting).isEmpty()) {
+                problem(
+                        "nonVotingHostVotes",
+                        "The member of " + set.name() + " on " + nonVoting.address() + " has a vote",
+                        "A recovery or a reconfiguration has given it one, so writes can wait for it. It loses the vote once another host can take a voter.",
+                        ADD_HOST);
+            }
+        }
     }
 
     private void reportMissingNonVoters(Host host, List<ManagedSet> held) {
@@ -454,7 +469,7 @@ public final class HostListing {
         if (state.awaitsReplacement(state.host(host.address()))) {
             return Optional.of(set.name() + " waits for the replacement " + host.replacedBy() + ", which is away.");
         }
-        if (!host.isVoting() && state.voters(set).stream().noneMatch(member -> state.isOn(member, host))) {
+        if (!host.isVoting() && !state.hasVoterOn(set, host)) {
             return Optional.empty();
         }
         if (loads.candidates(set).isEmpty()) {

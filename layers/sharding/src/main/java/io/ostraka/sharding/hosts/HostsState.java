@@ -262,6 +262,10 @@ public final class HostsState {
         return members.stream().filter(member -> !isNonVoter(set, member)).toList();
     }
 
+    boolean hasVoterOn(ManagedSet set, HostRow host) {
+        return voters(set).stream().anyMatch(member -> isOn(member, host));
+    }
+
     boolean isOn(String member, HostRow host) {
         return hostOf(member)
                 .filter(found -> found.address().equals(host.address()))

@@ -131,4 +131,23 @@ class NonVotingHostsTest {
         assertThat(cluster.voters("shard0")).isEqualTo(voters);
         assertThat(reports.copies).hasSize(3);
     }
+
+    @Test
+    void aMemberFromWhichAShardWasRecoveredVotesUntilOtherHostsCan() {
+        cluster.start(3);
+        List<Machine> lost = cluster.start(3, "eu");
+        Machine reports = startNonVoting("eu");
+        String source = cluster.sets.get("shard3").members().getLast();
+        lost.forEach(machine -> machine.running = false);
+        cluster.recover("shard3", source);
+        cluster.settle();
+        assertThat(cluster.voters("shard3")).containsExactly(source);
+        assertThat(cluster.problems()).contains("nonVotingHostVotes");
+
+        lost.forEach(machine -> machine.running = true);
+        cluster.settle();
+        assertThat(cluster.voters("shard3")).map(cluster::machineOf).isEqualTo(lost);
+        assertThat(reports.copies).hasSize(6);
+        assertThat(cluster.problems()).isEmpty();
+    }
 }

@@ -189,6 +189,14 @@ final class SimulatedHosts {
         groups.get(set).voters.add(member);
     }
 
+    /** Keeps only the running members of a replica set, and gives one of them a vote. */
+    void recover(String set, String source) {
+        Group group = groups.get(set);
+        group.heard.keySet().removeIf(member -> running(set, member).isEmpty());
+        group.voters.retainAll(group.heard.keySet());
+        promote(set, source);
+    }
+
     Optional<String> primary(String set) {
         List<String> working = working(set);
         return Optional.ofNullable(groups.get(set))
