@@ -9,6 +9,7 @@ import com.mongodb.WriteConcern;
 import com.mongodb.client.MongoClient;
 import com.mongodb.client.MongoClients;
 import com.mongodb.client.MongoCollection;
+import com.mongodb.client.model.Updates;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.core.file.Directories;
 import io.ostraka.sharding.hosts.HostProfile;
@@ -66,8 +67,14 @@ class NonVotingHostTest {
             checkConfiguration(hosts);
             assertThat(hosts.get(3).probes().whyNotRestartable()).isEmpty();
 
+            writeWhileLocked(hosts, client);
+
+            hosts.stop(3);
+            assertThat(admin.run("{clusterOverview: 1}")).containsEntry("survivesHostLoss", true);
+            orders.withWriteConcern(WriteConcern.W3).updateOne(new Document("_id", 0), Updates.set("seen", true));
+
             // Half of the members of each shard are down, but only a third of the voters.
-            hosts.stop(2, 3);
+            hosts.stop(2);
             orders.withWriteConcern(WriteConcern.MAJORITY).insertOne(new Document("_id", 1));
             assertThatThrownBy(() -> hosts.start(3, HostProfile.ofVotes(1))).hasMessageContaining("cannot change");
             assertThatThrownBy(() -> hosts.start(3, 1)).hasMessageContaining("asks for no shard");
@@ -88,6 +95,24 @@ class NonVotingHostTest {
             assertThat(HostGroup.awaitSettled(admin, 3, 3).getList("replicaSets", Document.class))
                     .allMatch(set -> set.getList("members", String.class).size() == 3);
         }
+    }
+
+    /** The first member of the last host, that of the database's shard, replies but stores nothing meanwhile. */
+    private static void writeWhileLocked(HostGroup hosts, MongoClient client) {
+        String address = HostRow.memberAddresses(hosts.address(3)).getFirst();
+        MongoCollection<Document> events = client.getDatabase("shop").getCollection("events");
+        try (MongoClient direct = MongoClients.create(HostGroup.direct(address))) {
+            new Admin(direct).run("{fsync: 1, lock: true}");
+            for (int i = 0; i < 20; i++) {
+                events.withWriteConcern(i % 2 == 0 ? WriteConcern.MAJORITY : WriteConcern.W3)
+                        .insertOne(new Document("padding", "x".repeat(1 << 20)));
+            }
+            events.createIndex(new Document("kind", 1));
+            assertThat(events.withReadPreference(TAGGED).estimatedDocumentCount())
+                    .isZero();
+            new Admin(direct).run("{fsyncUnlock: 1}");
+        }
+        HostGroup.await(() -> events.withReadPreference(TAGGED).countDocuments() == 20);
     }
 
     private static void checkConfiguration(HostGroup hosts) {
