@@ -3,12 +3,15 @@ package io.ostraka.replicaset;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.log.LogEvent;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import java.time.Duration;
 import java.time.Instant;
+import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -19,7 +22,8 @@ import java.util.Objects;
 import java.util.Optional;
 import java.util.Set;
 import java.util.UUID;
-import java.util.stream.Stream;
+import java.util.concurrent.CompletableFuture;
+import java.util.concurrent.ConcurrentHashMap;
 import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
@@ -36,6 +40,7 @@ import org.slf4j.LoggerFactory;
 @NullMarked
 final class ForcedReconfiguration {
     private static final Logger LOG = LoggerFactory.getLogger(ForcedReconfiguration.class);
+    private static final String UNCHECKED = "unchecked";
     private static final long ELECTION_WAIT_MILLIS = 30_000;
 
     /** Under a longer election timeout, which can be hours, the command starts the election itself. */
@@ -44,19 +49,28 @@ final class ForcedReconfiguration {
     /** Makes drivers and config servers prefer the new term and version to any that the lost members have reached. */
     private static final int STEP = 10_000;
 
+    /** The router has just waited for the lost members, so this second check can be short. */
+    private static final long LOST_MEMBER_TIMEOUT_MILLIS = 1_000;
+
     private final ReplicaSet set;
     private final RaftGroup raft;
     private final StoredConfig present;
     private final ReplicaSetConfig wanted;
+
+    /** Empty if an operator has given the configuration. */
+    private final Optional<PlannedRecovery> plan;
+
     private final Operation operation;
     private final Map<String, MemberProbe> byHost = new LinkedHashMap<>();
-    private final Map<String, String> failures = new LinkedHashMap<>();
+    private final Map<String, String> failures = new ConcurrentHashMap<>();
 
     /** The running members of the current group. */
     private final Map<UUID, MemberProbe> running = new LinkedHashMap<>();
 
-    ForcedReconfiguration(ReplicaSet set, ReplicaSetConfig wanted, Operation operation) {
+    ForcedReconfiguration(
+            ReplicaSet set, ReplicaSetConfig wanted, Optional<PlannedRecovery> plan, Operation operation) {
         this.set = set;
+        this.plan = plan;
         this.operation = operation;
         raft = set.raft().orElseThrow(ReplicaSet::notInitialized);
         present = set.known().orElseThrow(ReplicaSet::notInitialized);
@@ -82,6 +96,7 @@ final class ForcedReconfiguration {
                     || running.values().stream().noneMatch(this::canBePrimary)) {
                 return recover();
             }
+            checkStillNeeded();
             announceAddresses();
             MemberProbe primary = awaitPrimary();
             try {
@@ -94,7 +109,15 @@ final class ForcedReconfiguration {
                 return runOn(awaitPrimary());
             }
         }
+        checkStillNeeded();
         return runHere();
+    }
+
+    /** A plan changes a running majority only to end a dispute. */
+    private void checkStillNeeded() {
+        if (plan.isPresent() && !set.history().isDisputed()) {
+            throw PlannedRecovery.outdated(set, "a majority of its voters replies to " + set.configuredAddress());
+        }
     }
 
     private BsonDocument runOn(MemberProbe primary) {
@@ -129,18 +152,16 @@ final class ForcedReconfiguration {
     }
 
     private void probe() {
-        Stream.of(wanted, present.config())
-                .flatMap(config -> config.members().stream())
-                .map(ReplicaSetConfig.Member::host)
-                .distinct()
-                .forEach(host -> MemberProbe.of(
-                                set.calls(),
-                                set.name(),
-                                host,
-                                operation,
-                                error -> failures.put(host, String.valueOf(error.getMessage())))
-                        .filter(found -> isWanted(found) || !isDispensable(found))
-                        .ifPresent(found -> byHost.put(host, found)));
+        Map<String, CompletableFuture<Optional<MemberProbe>>> probes = new LinkedHashMap<>();
+        for (ReplicaSetConfig config : List.of(wanted, present.config())) {
+            for (ReplicaSetConfig.Member member : config.members()) {
+                probes.computeIfAbsent(member.host(), host -> Async.supply("force-probe", () -> probe(host)));
+            }
+        }
+        probes.forEach((host, probe) -> operation
+                .await(probe)
+                .filter(found -> isWanted(found) || !isDispensable(found))
+                .ifPresent(found -> byHost.put(host, found)));
         if (byHost.values().stream().noneMatch(found -> isSelf(found) && isWanted(found))) {
             throw ErrorCode.NODE_NOT_FOUND.because(
                     "No host described in new configuration with replica set name %s maps to this node%s",
@@ -156,6 +177,17 @@ final class ForcedReconfiguration {
                         found.host()));
             }
         }
+    }
+
+    private Optional<MemberProbe> probe(String host) {
+        boolean lost = plan.isPresent() && wanted.member(host).isEmpty();
+        return MemberProbe.of(
+                set.calls(),
+                set.name(),
+                host,
+                lost ? LOST_MEMBER_TIMEOUT_MILLIS : Timeouts.MEMBER_STATUS.millis(),
+                operation,
+                error -> failures.put(host, String.valueOf(error.getMessage())));
     }
 
     /**
@@ -266,7 +298,7 @@ final class ForcedReconfiguration {
                         member.host(),
                         new BsonDocument("replSetReconfig", config).append("force", BsonBoolean.TRUE),
                         operation);
-        reply.keySet().retainAll(Set.of("lostMembers", "recoveredThrough", "warning"));
+        reply.keySet().retainAll(Set.of("lostMembers", "recoveredThrough", "warning", UNCHECKED));
         return reply;
     }
 
@@ -281,9 +313,13 @@ final class ForcedReconfiguration {
         }
         MemberProbe newest = running.values().stream()
                 .max(((Comparator<MemberProbe>) MemberProbe::compareLog)
+                        .thenComparing(member -> plan.isPresent() && isSelf(member))
                         .thenComparing(this::isElectable)
                         .thenComparing(MemberProbe::id))
                 .orElseThrow();
+        if (plan.isPresent() && !isSelf(newest)) {
+            throw PlannedRecovery.outdated(set, newest.host() + " has later writes than the planned survivor");
+        }
         if (!isElectable(newest)) {
             throw rejected(String.format(
                     Locale.ROOT, "%s has the latest writes, so it needs a priority above 0.", newest.host()));
@@ -292,8 +328,14 @@ final class ForcedReconfiguration {
             return forward(newest);
         }
         set.parts().engine().files().checkNotFrozen("force a configuration");
-        set.checkRecovery(operation);
-        BsonDocument reply = new BsonDocument();
+        if (plan.isPresent()) {
+            // The primary adds the other survivors by itself, which takes as long as their resync.
+            set.changes().change(() -> {
+                var _ = replaceGroup(next);
+            });
+            return new BsonDocument();
+        }
+        BsonDocument reply = checkPlacement();
         set.changes().change(() -> reply.putAll(replaceGroup(next)));
         try {
             set.changes().membership.follow(operation);
@@ -301,6 +343,24 @@ final class ForcedReconfiguration {
             LOG.debug("The primary will add the remaining members when they are reachable", e);
         }
         return reply;
+    }
+
+    /** Throws if this member has missed a migration. Returns the field that says so if that could not be checked. */
+    private BsonDocument checkPlacement() {
+        try {
+            set.checkRecovery(operation);
+            return new BsonDocument();
+        } catch (CommandException e) {
+            operation.checkAlive();
+            if (e.code() == ErrorCode.ILLEGAL_OPERATION) {
+                throw e;
+            }
+            return new BsonDocument(
+                    UNCHECKED,
+                    new BsonString(
+                            "The check for missed migrations did not run, because no config server primary replied."
+                                    + " A forced configuration of the config servers makes it."));
+        }
     }
 
     private boolean isElectable(MemberProbe member) {
@@ -360,6 +420,7 @@ final class ForcedReconfiguration {
         set.leaveGroup();
         MajorityLossRecovery.start(set);
         BsonDocument loss = reportLoss();
+        List<BsonDocument> decision = plan.map(this::decision).orElseGet(set.history()::superseding);
         set.startAlone();
         UUID self = set.parts().self();
         set.superseded()
@@ -372,6 +433,7 @@ final class ForcedReconfiguration {
                                                 next.config().version() - 1,
                                                 next.config().term()),
                                 self),
+                        decision,
                         own);
         MajorityLossRecovery.end(set, own);
         set.changes().grow(next.config().term(), own);
@@ -382,13 +444,29 @@ final class ForcedReconfiguration {
         return loss;
     }
 
-    private BsonDocument reportLoss() {
-        BsonTimestamp time = new BsonTimestamp(set.parts().data().time());
-        List<String> lost = present.addresses().entrySet().stream()
+    private List<BsonDocument> decision(PlannedRecovery planned) {
+        List<BsonDocument> documents = new ArrayList<>(set.history().supersedingKnown());
+        documents.add(new RecoveryRecord(
+                        set.parts().data().time(),
+                        set.parts().clock().wallMillis(),
+                        lostMembers(),
+                        planned.mayLoseWrites(),
+                        planned.inspection().get())
+                .toStored());
+        return documents;
+    }
+
+    private List<String> lostMembers() {
+        return present.addresses().entrySet().stream()
                 .filter(member -> !running.containsKey(member.getKey()))
                 .map(Map.Entry::getValue)
                 .sorted()
                 .toList();
+    }
+
+    private BsonDocument reportLoss() {
+        BsonTimestamp time = new BsonTimestamp(set.parts().data().time());
+        List<String> lost = lostMembers();
         String warning = String.format(
                 Locale.ROOT,
                 "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, and keep their files. See docs/runbooks/lost-majority.md.",

@@ -2,6 +2,7 @@ package io.ostraka.replicaset;
 
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Objects;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -14,13 +15,22 @@ import org.jspecify.annotations.NullMarked;
  * @param group the Raft group of the last epoch
  * @param term the term of the last epoch
  * @param forcedAt when an operator last chose this history over others, or 0
+ * @param overruled the times of the decisions that this one knew of, in order. It outranks those, and all before the first. It
+ *     is empty for a configuration that was forced by hand, which outranks every earlier decision.
  * @param omitted the number of older epochs that are no longer listed
  * @param voters the addresses of the voters in the copy's configuration
  */
 @NullMarked
-public record History(String group, long term, long forcedAt, long omitted, List<Epoch> epochs, List<String> voters) {
+public record History(
+        String group,
+        long term,
+        long forcedAt,
+        List<Long> overruled,
+        long omitted,
+        List<Epoch> epochs,
+        List<String> voters) {
     /** The history of an empty member, and of data that only 0.8.0 has written. */
-    public static final History NONE = new History("", 0, 0, 0, List.of(), List.of());
+    public static final History NONE = new History("", 0, 0, List.of(), 0, List.of(), List.of());
 
     static final int MAX_EPOCHS = 200;
 
@@ -32,6 +42,10 @@ public record History(String group, long term, long forcedAt, long omitted, List
 
     /** One write of an epoch, which stands for itself and all earlier writes. */
     public record Write(long epoch, long index) {}
+
+    public History {
+        overruled = Objects.requireNonNullElse(overruled, List.of()); // A stored history can lack the field.
+    }
 
     public boolean isEmpty() {
         return epochs.isEmpty();
@@ -50,7 +64,7 @@ public record History(String group, long term, long forcedAt, long omitted, List
             return true;
         }
         long position = other.omitted + other.epochs.size() - 1 - omitted;
-        if (other.forcedAt > forcedAt || position >= epochs.size()) {
+        if ((other.forcedAt != forcedAt && !outranks(other)) || position >= epochs.size()) {
             return false;
         }
         if (position < 0) {
@@ -58,6 +72,14 @@ public record History(String group, long term, long forcedAt, long omitted, List
         }
         Epoch same = epochs.get((int) position);
         return same.id() == other.last().epoch() && other.last().index() <= same.limit();
+    }
+
+    /** Whether an operator has chosen this history over another. Of two recoveries that did not know of each other, neither wins. */
+    public boolean outranks(History other) {
+        return forcedAt > other.forcedAt
+                && (overruled.isEmpty()
+                        || other.forcedAt <= overruled.getFirst()
+                        || overruled.contains(other.forcedAt));
     }
 
     /** Whether each of two histories has writes that the other lacks. Raft alone never causes that. */
@@ -76,21 +98,27 @@ public record History(String group, long term, long forcedAt, long omitted, List
         next.add(new Epoch(id, index, index));
         int surplus = Math.max(0, next.size() - MAX_EPOCHS);
         return new History(
-                inGroup, inTerm, forcedAt, omitted + surplus, List.copyOf(next.subList(surplus, next.size())), voters);
+                inGroup,
+                inTerm,
+                forcedAt,
+                overruled,
+                omitted + surplus,
+                List.copyOf(next.subList(surplus, next.size())),
+                voters);
     }
 
     /** Returns this history with other bounds for the end of its last epoch. */
     public History endingAt(long held, long limit) {
         List<Epoch> next = new ArrayList<>(epochs);
         next.set(next.size() - 1, new Epoch(last().epoch(), held, limit));
-        return new History(group, term, forcedAt, omitted, next, voters);
+        return new History(group, term, forcedAt, overruled, omitted, next, voters);
     }
 
     public History withVoters(List<String> addresses) {
-        return new History(group, term, forcedAt, omitted, epochs, addresses);
+        return new History(group, term, forcedAt, overruled, omitted, epochs, addresses);
     }
 
-    public History forced(long at) {
-        return new History(group, term, at, omitted, epochs, voters);
+    public History forced(long at, List<Long> known) {
+        return new History(group, term, at, known, omitted, epochs, voters);
     }
 }

@@ -14,12 +14,16 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Optional;
 import java.util.OptionalLong;
+import java.util.SortedSet;
+import java.util.TreeSet;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.function.Supplier;
+import org.bson.BsonArray;
 import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
 import org.bson.BsonString;
+import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 import org.jspecify.annotations.Nullable;
 
@@ -32,6 +36,8 @@ public final class MemberHistory {
     private static final BsonString EPOCHS = new BsonString("history");
     private static final BsonString FORCED = new BsonString("forced");
     private static final String FORCED_AT = "at";
+    private static final String OVERRULED = "overruled";
+    private static final int MAX_OVERRULED = 16;
 
     /** The field beside the epochs with the member ID of the last one's primary. */
     private static final String PRIMARY = "primary";
@@ -81,7 +87,7 @@ public final class MemberHistory {
                 voters.add(member.host());
             }
         }
-        History history = stored.withVoters(voters).forced(forcedAt());
+        History history = withDecision(stored.withVoters(voters));
         if (history.isEmpty()) {
             return history;
         }
@@ -123,8 +129,16 @@ public final class MemberHistory {
         return last.history();
     }
 
-    private long forcedAt() {
-        return data.find(FORCED).map(row -> row.getInt64(FORCED_AT).getValue()).orElse(0L);
+    private History withDecision(History history) {
+        BsonDocument decision = data.find(FORCED).orElse(null);
+        if (decision == null) {
+            return history.forced(0, List.of());
+        }
+        List<Long> overruled = new ArrayList<>();
+        for (BsonValue time : decision.getArray(OVERRULED, new BsonArray())) {
+            overruled.add(time.asInt64().getValue());
+        }
+        return history.forced(decision.getInt64(FORCED_AT).getValue(), overruled);
     }
 
     /** Returns the last applied write. Its epoch is 0, which no history holds, if its primary has recorded none. */
@@ -178,15 +192,37 @@ public final class MemberHistory {
 
     /** Returns the documents that make this history outrank all others, to be stored with an operator's decision. */
     List<BsonDocument> superseding() {
+        // The latest decision wins even over one that this member has not heard of, as far as clocks agree.
+        return decision(List.of());
+    }
+
+    /** Like {@link #superseding}, but a decision that this member has not heard of becomes a rival, and both sides stop. */
+    List<BsonDocument> supersedingKnown() {
+        List<Long> known = List.copyOf(knownDecisions());
+        return decision(known.subList(Math.max(0, known.size() - MAX_OVERRULED), known.size()));
+    }
+
+    private SortedSet<Long> knownDecisions() {
+        List<History> histories = new ArrayList<>(seen.get());
+        histories.add(withDecision(History.NONE));
+        SortedSet<Long> times = new TreeSet<>();
+        for (History history : histories) {
+            times.add(history.forcedAt());
+            times.addAll(history.overruled());
+        }
+        return times;
+    }
+
+    private List<BsonDocument> decision(List<Long> overruled) {
         if (stored().isEmpty() && seen.get().isEmpty()) {
             return List.of();
         }
-        // The latest decision wins even over one that this member has not heard of, as far as clocks agree.
-        long at = Math.max(set.parts().clock().wallMillis(), forcedAt() + 1);
-        for (History other : seen.get()) {
-            at = Math.max(at, other.forcedAt() + 1);
-        }
-        return List.of(new BsonDocument("_id", FORCED).append(FORCED_AT, new BsonInt64(at)));
+        long at = Math.max(set.parts().clock().wallMillis(), knownDecisions().last() + 1);
+        return List.of(new BsonDocument("_id", FORCED)
+                .append(FORCED_AT, new BsonInt64(at))
+                .append(
+                        OVERRULED,
+                        new BsonArray(overruled.stream().map(BsonInt64::new).toList())));
     }
 
     /** Whether this member has all writes of another history, or an operator has chosen its own over that. */
@@ -199,7 +235,7 @@ public final class MemberHistory {
             return true;
         }
         History history = current();
-        return history.forcedAt() > other.forcedAt() || history.contains(other);
+        return history.outranks(other) || history.contains(other);
     }
 
     /** Returns the seen histories that this member does not continue. For a lagging secondary, that is normal. */

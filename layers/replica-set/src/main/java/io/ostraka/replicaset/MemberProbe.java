@@ -4,6 +4,7 @@ import io.ostraka.core.error.CommandException;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.format.DataFormat;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Timeouts;
 import io.ostraka.replication.LogPosition;
 import java.util.Arrays;
 import java.util.List;
@@ -40,9 +41,19 @@ record MemberProbe(String host, BsonDocument status) {
     /** Returns empty unless a process with this replica set's name replies. */
     static Optional<MemberProbe> of(
             MemberCalls calls, String setName, String host, Operation operation, Consumer<CommandException> onFailure) {
+        return of(calls, setName, host, Timeouts.MEMBER_STATUS.millis(), operation, onFailure);
+    }
+
+    static Optional<MemberProbe> of(
+            MemberCalls calls,
+            String setName,
+            String host,
+            long timeoutMillis,
+            Operation operation,
+            Consumer<CommandException> onFailure) {
         try {
-            return Optional.of(
-                            new MemberProbe(host, calls.status(host, Optional.empty(), ReplicaSet.bounded(operation))))
+            return Optional.of(new MemberProbe(
+                            host, calls.status(host, Optional.empty(), ReplicaSet.bounded(operation, timeoutMillis))))
                     .filter(probe -> probe.text("set").equals(setName));
         } catch (CommandException unreachable) {
             operation.checkAlive();

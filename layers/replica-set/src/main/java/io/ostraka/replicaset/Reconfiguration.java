@@ -275,7 +275,7 @@ public final class Reconfiguration {
     /** Changes the configuration, and returns the reply's fields once the group has followed. */
     public BsonDocument reconfigure(ReplicaSetConfig wanted, boolean force, Operation operation) {
         if (force && set.raft().isPresent() && set.known().isPresent()) {
-            return new ForcedReconfiguration(set, wanted, operation).run();
+            return new ForcedReconfiguration(set, wanted, Optional.empty(), operation).run();
         }
         reconfigureOnPrimary(wanted, force, operation);
         return new BsonDocument();

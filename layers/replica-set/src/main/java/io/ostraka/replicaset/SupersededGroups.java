@@ -63,12 +63,12 @@ public final class SupersededGroups {
                 .orElseGet(BsonArray::new);
     }
 
-    /** Stores a configuration together with the group that it replaces. */
-    void record(UUID replaced, StoredConfig next, Operation operation) {
+    /** Stores a configuration together with the group that it replaces, and the documents of the operator's decision. */
+    void record(UUID replaced, StoredConfig next, List<BsonDocument> decision, Operation operation) {
         BsonArray groups = all();
         groups.add(new BsonString(replaced.toString()));
         BsonDocument list = new BsonDocument("_id", new BsonString(FIELD)).append("groups", groups);
-        List<BsonDocument> documents = new ArrayList<>(set.history().superseding());
+        List<BsonDocument> documents = new ArrayList<>(decision);
         documents.add(list);
         documents.add(next.toBson());
         set.parts().data().write(documents, List.of(), operation);

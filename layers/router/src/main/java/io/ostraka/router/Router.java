@@ -71,6 +71,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.function.BiFunction;
+import java.util.function.Function;
 import java.util.function.Supplier;
 import java.util.random.RandomGenerator;
 import java.util.stream.Collectors;
@@ -156,11 +157,15 @@ public final class Router implements AutoCloseable {
 
     /** Makes it; nothing is asked of the cluster before a client does. */
     public Router(Parts parts) {
-        this(parts, (_, _) -> List.of());
+        this(parts, _ -> List.of());
     }
 
-    /** Adds commands from higher modules, which may call the router's own through its dispatcher. */
-    public Router(Parts parts, BiFunction<Supplier<Dispatcher>, KeyRemedies, List<Command<?>>> extraCommands) {
+    /** What the commands of higher modules can use. They may call the router's own commands through its dispatcher. */
+    public record Facilities(
+            Supplier<Dispatcher> dispatcher, KeyRemedies remedies, ClusterServices services, ClusterClient client) {}
+
+    /** Adds commands from higher modules. */
+    public Router(Parts parts, Function<Facilities, List<Command<?>>> extraCommands) {
         RouterTime time = new RouterTime(parts.clock());
         client = new ClusterClient(new ClusterClient.Parts(
                 parts.transport(), parts.key(), time, parts.clock(), parts.ids(), parts.clientLimits()));
@@ -196,7 +201,7 @@ public final class Router implements AutoCloseable {
         commands.addAll(monitor.all());
         ResourceHistory resources = new ResourceHistory(parts.clock());
         commands.add(resources.command());
-        commands.addAll(extraCommands.apply(this::dispatcher, monitor.remedies()));
+        commands.addAll(extraCommands.apply(new Facilities(this::dispatcher, monitor.remedies(), services, client)));
         AccessControl access = parts.access()
                 .apply(
                         new ProcessState(this::commands, services.cursors(), operations),

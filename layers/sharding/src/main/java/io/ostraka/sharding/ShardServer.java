@@ -3,8 +3,6 @@ package io.ostraka.sharding;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
@@ -326,21 +324,13 @@ public final class ShardServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Throws IllegalOperation if this member has missed a placement change. Config servers that have lost their majority too
-     * make the comparison when they are recovered.
-     */
+    /** Throws IllegalOperation if this member has missed a placement change, and another error if the config servers do not reply. */
     public void checkOwnership(Operation operation) {
         identity().ifPresent(mine -> {
             try (Snapshot snapshot = member.snapshot()) {
                 var _ = config.ask(
                         new CheckOwnershipRequest(mine.shard(), ShardStateCommands.ownedRanges(snapshot)).toBson(),
                         operation);
-            } catch (CommandException e) {
-                operation.checkAlive();
-                if (e.code() == ErrorCode.ILLEGAL_OPERATION) {
-                    throw e;
-                }
             }
         });
     }

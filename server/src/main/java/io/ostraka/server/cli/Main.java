@@ -26,6 +26,7 @@ public final class Main {
               start     Start a host of a cluster: a router, and the members that the cluster gives it
               init      Create a cluster on a host, once
               status    Show the hosts, replica sets and problems of a cluster
+              recover   Restore the replica sets that have lost their majority
               cluster   Start a complete sharded cluster in one process
               demo      Start a cluster with the web console and a sample workload
               mongod    Start a replica set member, a shard (--shardsvr) or a config server (--configsvr)
@@ -93,6 +94,7 @@ public final class Main {
             case "lab" -> runTool("io.ostraka.lab.cli.LabCommand", arguments);
             case "undo" -> runTool("io.ostraka.undo.cli.UndoTool", arguments);
             case "status" -> runTool("io.ostraka.status.StatusTool", arguments);
+            case "recover" -> runTool("io.ostraka.status.RecoverTool", arguments);
             case "sync" -> runTool("io.ostraka.sync.cli.SyncTool", arguments);
             case "backup", "restore" ->
                 runTool(

@@ -36,12 +36,10 @@ public record SeenHistories(String set, List<History> standing, List<History> be
         }
         List<History> rivals =
                 standing.stream().filter(known -> !history.contains(known)).toList();
-        if (rivals.stream().anyMatch(rival -> rival.forcedAt() > history.forcedAt())) {
+        if (rivals.stream().anyMatch(rival -> rival.outranks(history))) {
             return new SeenHistories(set, standing, plusBeaten(List.of(history)));
         }
-        List<History> outranked = rivals.stream()
-                .filter(rival -> rival.forcedAt() < history.forcedAt())
-                .toList();
+        List<History> outranked = rivals.stream().filter(history::outranks).toList();
         boolean continuesNone = !standing.isEmpty() && rivals.size() == standing.size();
         if (continuesNone && outranked.isEmpty() && beaten.stream().anyMatch(lost -> sharesDefeat(lost, history))) {
             return new SeenHistories(set, standing, plusBeaten(List.of(history)));
@@ -68,7 +66,9 @@ public record SeenHistories(String set, List<History> standing, List<History> be
             return false;
         }
         return lost.contains(held)
-                || (held.contains(lost) && Set.copyOf(lost.voters()).equals(Set.copyOf(held.voters())));
+                || (held.contains(lost)
+                        && held.forcedAt() == lost.forcedAt()
+                        && Set.copyOf(lost.voters()).equals(Set.copyOf(held.voters())));
     }
 
     /** A history that nobody had any more is listed without voters, because no vote has beaten it. */
@@ -135,7 +135,10 @@ public record SeenHistories(String set, List<History> standing, List<History> be
             List<History> others = candidates.stream()
                     .filter(other -> !other.equals(candidate))
                     .toList();
-            if (!others.isEmpty() && hasMajority(candidate, others, held, removed)) {
+            // Only an operator chooses between two recoveries, because each side has taken writes on that operator's
+            // word.
+            boolean votable = others.stream().allMatch(other -> other.forcedAt() == candidate.forcedAt());
+            if (!others.isEmpty() && votable && hasMajority(candidate, others, held, removed)) {
                 List<History> lost = new ArrayList<>(next.plusBeaten(others));
                 lost.remove(candidate);
                 return new SeenHistories(set, List.of(candidate), List.copyOf(lost));

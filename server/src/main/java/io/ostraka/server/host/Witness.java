@@ -148,8 +148,7 @@ final class Witness {
     /** Whether a primary continues everything that this host has seen of its replica set. */
     boolean accepts(String set, History primary) {
         var _ = held(set);
-        return of(set).standing().stream()
-                .allMatch(seen -> primary.forcedAt() > seen.forcedAt() || primary.contains(seen));
+        return of(set).standing().stream().allMatch(seen -> primary.outranks(seen) || primary.contains(seen));
     }
 
     void follow(HostOrders.Details cluster) {

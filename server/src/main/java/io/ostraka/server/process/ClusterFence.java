@@ -8,6 +8,7 @@ import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.replicaset.MemberRequests;
 import io.ostraka.replicaset.ReplicaSet;
+import io.ostraka.server.recovery.SurvivorCommands;
 import io.ostraka.wire.message.ClusterProtocol;
 import io.ostraka.wire.replicaset.RetryPolicy;
 import java.util.List;
@@ -40,6 +41,8 @@ final class ClusterFence {
             MemberRequests.HandOverRequest.NAME,
             MemberRequests.ForceRequest.NAME,
             "replSetReconfig",
+            SurvivorCommands.DESCRIBE,
+            SurvivorCommands.RECOVER,
             MemberRequests.MemberStatusRequest.NAME);
 
     private final MemberProcess.Kind kind;

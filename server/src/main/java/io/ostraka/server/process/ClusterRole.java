@@ -13,8 +13,10 @@ import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.member.PrimaryServices;
 import io.ostraka.replicaset.SetIdentity;
+import io.ostraka.server.recovery.SurvivorCommands;
 import io.ostraka.sharding.ShardServer;
 import io.ostraka.sharding.catalog.CatalogStore;
+import io.ostraka.sharding.catalog.ClusterCatalog;
 import io.ostraka.sharding.catalog.MemberStore;
 import io.ostraka.sharding.config.ConfigServer;
 import io.ostraka.sharding.config.shards.RestoreCheck;
@@ -51,6 +53,7 @@ final class ClusterRole {
 
     private Consumer<Operation> rejoinCheck = _ -> {};
 
+    private Optional<Supplier<ClusterCatalog>> catalog = Optional.empty();
     private Optional<BindingCheck> binding = Optional.empty();
 
     private ClientGate gate = ClientGate.OPEN;
@@ -87,6 +90,7 @@ final class ClusterRole {
                     Optional.of(new BindingCheck(shard, () -> role.shard.get().identity()));
         }
         role.serve(shard);
+        role.commands.addAll(new SurvivorCommands(shard.member(), shard.client(), role::shardName, role.catalog).all());
         DirectAccessGate direct =
                 new DirectAccessGate(shard.guard(), shard.member().rules(), cursors, shard.clock());
         shard.guard().checkDirectWritesWith(direct);
@@ -166,6 +170,7 @@ final class ClusterRole {
                         .<Command<?>>map(command -> StateGate.of(command, member.set()))
                         .toList());
         rejoinCheck = unstarted::checkRejoin;
+        catalog = Optional.of(unstarted::freshCatalog);
         member.set().format().checkUpgradeWith(unstarted::checkFormatUpgrade);
         member.rules().checkPlacementWith(unstarted::checkPlacement);
         commands.addAll(configCommands.like(unstarted.commands()));

@@ -5,6 +5,7 @@ import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.memory.SharedJvm;
 import io.ostraka.lab.command.ShardKeyReportCommand;
 import io.ostraka.router.Router;
+import io.ostraka.server.recovery.ClusterRecovery;
 import io.ostraka.wire.transport.Acceptor;
 import java.nio.file.Path;
 import java.util.List;
@@ -50,8 +51,11 @@ public final class RouterProcess implements AutoCloseable {
                             settings.limits().client(),
                             spill,
                             settings.scripts()),
-                    (dispatcher, remedies) -> Stream.concat(
-                                    Stream.of(new ShardKeyReportCommand(dispatcher, remedies)), extra.stream())
+                    own -> Stream.concat(
+                                    Stream.of(
+                                            new ShardKeyReportCommand(own.dispatcher(), own.remedies()),
+                                            ClusterRecovery.command(own.services(), own.client())),
+                                    extra.stream())
                             .toList());
         } catch (RuntimeException e) {
             ports.close();

@@ -122,10 +122,11 @@ class SeenHistoriesTest {
 
     @Test
     void theLatestForcedHistoryWinsOverAMajority() {
-        History forced = RESTARTED.forced(100);
+        History forced = RESTARTED.forced(100, List.of());
         Map<String, History> held = Map.of("a", forced, "b", CURRENT, "c", CURRENT);
         assertThat(seen(CURRENT, forced).decide(held, Set.of()).standing()).containsExactly(forced);
         assertThat(seen(forced, CURRENT).standing()).containsExactly(forced);
-        assertThat(seen(forced, CURRENT, CURRENT.forced(101)).standing()).containsExactly(CURRENT.forced(101));
+        assertThat(seen(forced, CURRENT, CURRENT.forced(101, List.of())).standing())
+                .containsExactly(CURRENT.forced(101, List.of()));
     }
 }

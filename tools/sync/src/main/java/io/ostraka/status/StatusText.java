@@ -75,7 +75,7 @@ final class StatusText {
         return rows;
     }
 
-    private static void appendTable(StringBuilder text, List<String> header, List<List<String>> rows) {
+    static void appendTable(StringBuilder text, List<String> header, List<List<String>> rows) {
         if (rows.isEmpty()) {
             return;
         }

@@ -3,8 +3,9 @@ package io.ostraka.status;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.time.Clock;
 import io.ostraka.server.options.OptionError;
-import io.ostraka.status.OverviewSource.Unavailable;
+import io.ostraka.status.RouterConnection.Unavailable;
 import io.ostraka.sync.cli.ToolMain;
+import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Output;
 import java.time.Duration;
 import java.util.List;
@@ -38,7 +39,7 @@ public final class StatusTool {
         }
         try {
             StatusOptions options = StatusOptions.parse(arguments);
-            try (OverviewSource source = options.connect()) {
+            try (RouterConnection source = options.connect()) {
                 ClusterStatus status = poll(source, options.patience().orElse(Duration.ZERO), output, stop);
                 output.result(options.json() ? status.toJson() : StatusText.of(status));
                 return status.healthy() ? 0 : PROBLEMS;
@@ -55,13 +56,13 @@ public final class StatusTool {
 
     /** Returns the first status without a problem, or the last one of the wait. */
     private static ClusterStatus poll(
-            OverviewSource source, Duration patience, Output output, CompletableFuture<?> stop) throws Unavailable {
+            RouterConnection source, Duration patience, Output output, CompletableFuture<?> stop) throws Unavailable {
         Deadline deadline = new Deadline(Clock.SYSTEM, Clock.SYSTEM.nanos() + patience.toNanos());
         String reported = "";
         for (int attempt = 1; ; attempt++) {
             String reason;
             try {
-                ClusterStatus status = ClusterStatus.of(source.read());
+                ClusterStatus status = ClusterStatus.of(source.run(Bsons.doc("clusterOverview", 1)));
                 if (status.healthy() || deadline.hasPassed() || stop.isDone()) {
                     return status;
                 }

@@ -1,2 +1,2 @@
-/** {@code ostraka status}, which reports a cluster's state from a router's {@code clusterOverview}. */
+/** {@code ostraka status} and {@code ostraka recover}, which work through any surviving router of a cluster. */
 package io.ostraka.status;

@@ -20,10 +20,10 @@ class StatusOptionsTest {
         StatusOptions options =
                 StatusOptions.parse(List.of("--wait", "db1", "--keyFile", "key", "--timeout=7", "--json"));
 
-        assertThat(options.target()).isEqualTo("db1");
+        assertThat(options.connection().target()).isEqualTo("db1");
         assertThat(options.json()).isTrue();
         assertThat(options.patience()).contains(Duration.ofSeconds(7));
-        assertThat(options.connection()).containsExactly("--keyFile", "key");
+        assertThat(options.connection().arguments()).containsExactly("--keyFile", "key");
     }
 
     @Test

@@ -124,6 +124,8 @@ public final class ShardingSpecs {
                     admin("refineCollectionShardKey", WRITE).on(Scope.NAMED_COLLECTION),
                     "refinecollectionshardkey")
             .with(CROSS_DATABASE_WRITE);
+    public static final CommandSpec<Fields> RECOVER_CLUSTER =
+            CommandSpec.of("recoverCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
     public static final CommandSpec<Fields> REJOIN_CLUSTER =
             CommandSpec.of("rejoinCluster", admin("replSetConfigure", CommandRequirements.Kind.CONTROL));
     public static final CommandSpec<Fields> REMOVE_HOST = CommandSpec.of("removeHost", admin("removeShard", WRITE));

@@ -6,12 +6,14 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.placement.GlobalIndex;
 import io.ostraka.core.placement.GlobalIndexEntry;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.core.placement.RoutingTable;
 import io.ostraka.query.plan.GlobalIndexBounds;
 import io.ostraka.router.gather.ClusterServices;
 import io.ostraka.router.gather.ReadTimes;
 import io.ostraka.router.gather.ShardRequest;
 import io.ostraka.router.routing.Routing;
+import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.stream.Stream;
@@ -22,8 +24,23 @@ import org.jspecify.annotations.NullMarked;
 
 /** Compares each global index with its collection, by checksums at one snapshot. */
 @NullMarked
-final class GlobalIndexValidation {
+public final class GlobalIndexValidation {
     private GlobalIndexValidation() {}
+
+    /** The indexes of a collection whose entries do not match its documents. */
+    public record Invalid(List<String> declared, boolean idIndex) {}
+
+    public static Invalid find(ClusterServices services, Namespace namespace, Operation operation) {
+        return services.retry().run(namespace, operation, routing -> {
+            List<String> declared = new ArrayList<>();
+            ofDeclared(services, routing, operation).forEach((name, result) -> {
+                if (!result.asDocument().getBoolean("valid").getValue()) {
+                    declared.add(name);
+                }
+            });
+            return new Invalid(declared, !hasValidIdIndex(services, routing, operation));
+        });
+    }
 
     /** Returns {@code {name: {valid, entries, expectedEntries, outdatedEntries}}}. */
     static BsonDocument ofDeclared(ClusterServices services, Routing routing, Operation operation) {

@@ -257,10 +257,12 @@ public final class ConfigServer implements AutoCloseable {
 
     /** Throws unless the stored catalog is as recent as the shards. */
     public void checkRejoin(Operation operation) {
-        RejoinCheck.run(
-                new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids()),
-                parts.client(),
-                operation);
+        RejoinCheck.run(freshCatalog(), parts.client(), operation);
+    }
+
+    /** Returns the catalog as this member stores it now, without a primary's caches. */
+    public ClusterCatalog freshCatalog() {
+        return new ClusterCatalog(parts.store(), services.changelog(), parts.clock(), parts.ids());
     }
 
     /** Throws unless every shard and host supports the newest data format. */

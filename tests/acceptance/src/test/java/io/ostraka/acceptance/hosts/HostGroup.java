@@ -37,7 +37,8 @@ import org.bson.Document;
 
 /** Hosts with access control in this JVM, by number. Each has the first three as its hints. */
 final class HostGroup implements AutoCloseable {
-    static final SecuritySettings SECURITY = SecuritySettings.withKey("a key that all hosts of a test share");
+    static final String KEY = "aKeyThatAllHostsOfATestShare";
+    static final SecuritySettings SECURITY = SecuritySettings.withKey(KEY);
     static final int PORTS = HostRow.MAX_MEMBERS + 1;
 
     private final Path directory;

@@ -17,15 +17,24 @@ import io.ostraka.sharding.catalog.ShardRow;
 import io.ostraka.sharding.protocol.MembershipRequests.CheckOwnershipRequest;
 import io.ostraka.wire.client.ClusterClient;
 import io.ostraka.wire.replicaset.ReplicaSetClient;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Map;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
+import org.bson.BsonArray;
 import org.bson.BsonDocument;
 import org.bson.BsonInt64;
+import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
 
 /** Finds out whether a recovered shard or config server has missed a placement change. */
 @NullMarked
 public final class RejoinCheck {
+    /** The field of a failed check that lists all collections whose ranges differ. */
+    public static final String NAMESPACES = "namespaces";
+
     /** The members are tried in order, and a silent one takes this long. */
     private static final long TIMEOUT_PER_MEMBER_MILLIS = 5_000;
 
@@ -36,15 +45,12 @@ public final class RejoinCheck {
         for (ShardRow shard : catalog.shards()) {
             if (!shard.id().equals(ShardId.CONFIG)) {
                 BsonDocument state = state(shard, client, operation);
-                state.getDocument("versions", new BsonDocument()).forEach((namespace, version) -> {
-                    if (catalog.table(Namespace.parse(namespace))
-                            .filter(table -> covers(table, version.asDocument()))
-                            .isEmpty()) {
-                        throw ErrorCode.ILLEGAL_OPERATION.because(
-                                "Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/runbooks/rejoin.md.",
-                                shard.id(), namespace);
-                    }
-                });
+                List<String> newer = newerOnShard(catalog, state);
+                if (!newer.isEmpty()) {
+                    throw ErrorCode.ILLEGAL_OPERATION.because(
+                            "Cannot rejoin: shard '%s' has a newer placement of %s than this config server, so documents would become unreachable. Recover from a more recent member; see docs/runbooks/rejoin.md.",
+                            shard.id(), newer.getFirst());
+                }
                 checkShard(catalog, shard.id(), state);
             }
         }
@@ -67,17 +73,49 @@ public final class RejoinCheck {
                     "Cannot rejoin: shard '%s' does not report the ranges that it owns. Start it on its data; see docs/runbooks/rejoin.md.",
                     shard);
         }
+        List<String> missed = otherRanges(catalog, shard, checksums);
+        if (!missed.isEmpty()) {
+            throw ErrorCode.ILLEGAL_OPERATION
+                    .because(
+                            "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or see docs/runbooks/rejoin.md.",
+                            shard, missed.getFirst())
+                    .with(new BsonDocument(
+                            NAMESPACES,
+                            new BsonArray(missed.stream().map(BsonString::new).toList())));
+        }
+    }
+
+    /** Returns the collections on which the catalog and a shard's internal reply to {@code shardingState} disagree. */
+    public static Set<String> mismatches(ClusterCatalog catalog, ShardId shard, BsonDocument state) {
+        Set<String> namespaces = new TreeSet<>(newerOnShard(catalog, state));
+        namespaces.addAll(otherRanges(catalog, shard, state.getDocument("ownedRanges")));
+        return namespaces;
+    }
+
+    private static List<String> newerOnShard(ClusterCatalog catalog, BsonDocument state) {
+        List<String> namespaces = new ArrayList<>();
+        state.getDocument("versions", new BsonDocument()).forEach((namespace, version) -> {
+            if (catalog.table(Namespace.parse(namespace))
+                    .filter(table -> covers(table, version.asDocument()))
+                    .isEmpty()) {
+                namespaces.add(namespace);
+            }
+        });
+        return namespaces;
+    }
+
+    private static List<String> otherRanges(ClusterCatalog catalog, ShardId shard, BsonDocument checksums) {
+        List<String> namespaces = new ArrayList<>();
         BsonInt64 none = new BsonInt64(KeyRanges.NONE.checksum());
         for (CollectionRow collection : catalog.collections(Optional.empty())) {
             if (checksums.get(collection.uuid().toString(), none) instanceof BsonInt64 reported
                     && catalog.table(collection.namespace())
                             .filter(table -> table.rangesOf(shard).checksum() != reported.getValue())
                             .isPresent()) {
-                throw ErrorCode.ILLEGAL_OPERATION.because(
-                        "Cannot use shard '%s': its member missed a migration or other placement change of %s, so documents may be lost. Recover from a more recent member, or see docs/runbooks/rejoin.md.",
-                        shard, collection.namespace());
+                namespaces.add(collection.namespace().toString());
             }
         }
+        return namespaces;
     }
 
     private static boolean covers(RoutingTable table, BsonDocument version) {

@@ -11,7 +11,6 @@ import com.mongodb.client.MongoClients;
 import com.mongodb.connection.ServerDescription;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.server.options.OptionError;
-import io.ostraka.sync.client.Bsons;
 import io.ostraka.sync.client.Failures;
 import io.ostraka.wire.tls.ClientUri;
 import java.io.IOException;
@@ -22,13 +21,15 @@ import java.util.concurrent.TimeUnit;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the overview through the driver, as the user of a connection string. */
+/** Runs commands through the driver, as the user of a connection string. */
 @NullMarked
-final class UserSource implements OverviewSource {
+final class UserConnection implements RouterConnection {
+    private final Tool tool;
     private final MongoClient client;
 
     /** Throws {@link OptionError}, without repeating the connection string, if it or a file cannot be used. */
-    UserSource(String argument, Map<String, String> tlsFlags) {
+    UserConnection(Tool tool, String argument, Map<String, String> tlsFlags) {
+        this.tool = tool;
         ClientUri uri;
         try {
             uri = ClientUri.read(argument, tlsFlags);
@@ -38,10 +39,10 @@ final class UserSource implements OverviewSource {
             throw new OptionError("The TLS options are invalid, or differ between the URI and the command line.");
         }
         MongoClientSettings.Builder settings = MongoClientSettings.builder()
-                .applicationName("ostraka status")
+                .applicationName("ostraka " + tool.name())
                 .applyToClusterSettings(
                         cluster -> cluster.serverSelectionTimeout(CONNECT_MILLIS, TimeUnit.MILLISECONDS))
-                .applyToSocketSettings(socket -> socket.readTimeout(REPLY_MILLIS, TimeUnit.MILLISECONDS));
+                .applyToSocketSettings(socket -> socket.readTimeout(tool.replyMillis(), TimeUnit.MILLISECONDS));
         try {
             settings.applyConnectionString(new ConnectionString(uri.forDriver()));
         } catch (IllegalArgumentException | MongoException e) {
@@ -55,15 +56,15 @@ final class UserSource implements OverviewSource {
     }
 
     @Override
-    public BsonDocument read() throws Unavailable {
+    public BsonDocument run(BsonDocument command) throws Unavailable {
         try {
             return client.getDatabase("admin")
-                    .runCommand(Bsons.doc(COMMAND, 1), ReadPreference.primaryPreferred(), BsonDocument.class);
+                    .runCommand(command, ReadPreference.primaryPreferred(), BsonDocument.class);
         } catch (MongoSecurityException e) {
             boolean rejected = !(e.getCause() instanceof MongoException cause)
                     || cause.getCode() == ErrorCode.AUTHENTICATION_FAILED.number();
             throw new Unavailable(
-                    Failures.describe(e) + ". With --keyFile, status needs no login and no config server.",
+                    Failures.describe(e) + ". With --keyFile, " + tool.name() + " needs no login and no config server.",
                     !rejected,
                     e);
         } catch (MongoTimeoutException e) {
@@ -74,7 +75,7 @@ final class UserSource implements OverviewSource {
             }
             if (e.getCode() == Failures.UNAUTHORIZED) {
                 throw new Unavailable(
-                        Failures.describe(e) + ". Name a user with the role clusterMonitor in the URI.", false, e);
+                        Failures.describe(e) + ". Name a user with the role " + tool.role() + " in the URI.", false, e);
             }
             throw new Unavailable(Failures.describe(e), true, e);
         }

@@ -21,22 +21,24 @@ import java.util.concurrent.ConcurrentSkipListMap;
 import org.bson.BsonDocument;
 import org.jspecify.annotations.NullMarked;
 
-/** Reads the overview with a member's credentials, which a router verifies without the config servers. */
+/** Runs commands with a member's credentials, which a router verifies without the config servers. */
 @NullMarked
-final class MemberSource implements OverviewSource {
+final class MemberConnection implements RouterConnection {
+    private final Tool tool;
     private final List<String> addresses;
     private final ClusterClient client;
 
-    MemberSource(MemberLogin login) {
+    MemberConnection(Tool tool, MemberLogin login) {
+        this.tool = tool;
         addresses = login.addresses();
         client = login.security().newClient(ClientLimits.DEFAULT.withTimeouts(Duration.ofMillis(CONNECT_MILLIS)));
     }
 
     @Override
-    public BsonDocument read() throws Unavailable {
+    public BsonDocument run(BsonDocument command) throws Unavailable {
         String address = firstToReply();
         try {
-            return call(address, COMMAND, REPLY_MILLIS);
+            return call(address, command, tool.replyMillis());
         } catch (CommandException e) {
             if (e.code() == ErrorCode.COMMAND_NOT_FOUND) {
                 throw Unavailable.notARouter(e);
@@ -53,7 +55,7 @@ final class MemberSource implements OverviewSource {
         for (String address : addresses) {
             probes.add(Async.run("status-probe", () -> {
                 try {
-                    var _ = call(address, "hello", CONNECT_MILLIS);
+                    var _ = call(address, Bsons.doc("hello", 1), CONNECT_MILLIS);
                     first.complete(address);
                 } catch (CommandException e) {
                     failures.put(address, e);
@@ -76,10 +78,9 @@ final class MemberSource implements OverviewSource {
                 reasons.toString(), retryable, failures.values().iterator().next());
     }
 
-    private BsonDocument call(String address, String command, long millis) {
-        Operation operation = Operation.ofProcess(command, "admin", Deadline.in(Clock.SYSTEM, millis));
-        return client.run(address, "admin", RawDocument.of(Bsons.doc(command, 1)), operation)
-                .toBson();
+    private BsonDocument call(String address, BsonDocument command, long millis) {
+        Operation operation = Operation.ofProcess(command.getFirstKey(), "admin", Deadline.in(Clock.SYSTEM, millis));
+        return client.run(address, "admin", RawDocument.of(command), operation).toBson();
     }
 
     @Override

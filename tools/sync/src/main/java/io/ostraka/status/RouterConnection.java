@@ -5,22 +5,25 @@ import org.jspecify.annotations.NullMarked;
 
 /** A connection to the routers of a cluster. */
 @NullMarked
-interface OverviewSource extends AutoCloseable {
-    String COMMAND = "clusterOverview";
-
+interface RouterConnection extends AutoCloseable {
     /** The time in which one of the routers must accept a connection. */
     int CONNECT_MILLIS = 10_000;
 
-    /** Exceeds the sum of the timeouts with which a router probes frozen processes. */
-    int REPLY_MILLIS = 30_000;
+    /**
+     * What differs between the tools.
+     *
+     * @param role the role that its user needs
+     * @param replyMillis the longest wait for a reply
+     */
+    record Tool(String name, String role, long replyMillis) {}
 
-    /** Returns the reply of {@code clusterOverview} from any router that runs. */
-    BsonDocument read() throws Unavailable;
+    /** Runs an administrative command on any router that replies. */
+    BsonDocument run(BsonDocument command) throws Unavailable;
 
     @Override
     void close();
 
-    /** No router has returned an overview. */
+    /** No router has run the command. */
     final class Unavailable extends Exception {
         private static final long serialVersionUID = 1;
 
@@ -33,7 +36,7 @@ interface OverviewSource extends AutoCloseable {
 
         static Unavailable notARouter(Throwable cause) {
             return new Unavailable(
-                    "The server is not an Ostraka router. Name the --port of 'ostraka start' or of mongos.",
+                    "The server is not an Ostraka router, or runs an earlier release. Name the --port of 'ostraka start' or of mongos.",
                     false,
                     cause);
         }

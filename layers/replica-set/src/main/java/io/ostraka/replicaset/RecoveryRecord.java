@@ -1,0 +1,40 @@
+package io.ostraka.replicaset;
+
+import io.ostraka.core.bson.Records;
+import java.util.List;
+import java.util.Optional;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.jspecify.annotations.NullMarked;
+
+/**
+ * What a replica set stores about its last recovery by {@code recoverCluster}, so that a repeated command can still report it.
+ *
+ * @param keptThrough the cluster time of the last write that it kept
+ * @param resumedAt the wall clock time of the recovery, in milliseconds
+ * @param lost the addresses of the members that it left out
+ */
+@NullMarked
+public record RecoveryRecord(
+        long keptThrough, long resumedAt, List<String> lost, boolean mayHaveLostWrites, Inspection inspection) {
+    private static final BsonString ID = new BsonString("recovery");
+
+    /**
+     * What the survivor found after it had applied its log. Once it serves, a refresh can hide a missed migration.
+     *
+     * @param oldestPrepare the prepare time of its oldest undecided transaction, or 0
+     * @param compared the shards whose ranges it compared with the catalog
+     */
+    public record Inspection(long oldestPrepare, List<String> compared, List<Mismatch> mismatches) {}
+
+    /** A collection of which a shard owns other ranges than the catalog says. */
+    public record Mismatch(String shard, String namespace) {}
+
+    public static Optional<RecoveryRecord> of(ReplicaSet set) {
+        return set.parts().data().find(ID).map(stored -> Records.decode(RecoveryRecord.class, stored));
+    }
+
+    BsonDocument toStored() {
+        return Records.encode(this).append("_id", ID);
+    }
+}
