@@ -11,7 +11,6 @@ import io.ostraka.replication.raft.RaftGroup;
 import io.ostraka.replication.raft.RaftMember;
 import java.time.Duration;
 import java.time.Instant;
-import java.util.ArrayList;
 import java.util.Comparator;
 import java.util.HashMap;
 import java.util.LinkedHashMap;
@@ -85,18 +84,20 @@ final class ForcedReconfiguration {
     }
 
     BsonDocument run() {
-        List<UUID> voters = raft.membership().members().stream()
-                .filter(RaftMember::votes)
-                .map(RaftMember::id)
-                .toList();
-        if (!voters.equals(List.of(set.parts().self()))
+        if (plan.isPresent()) {
+            probe();
+            // A plan replaces a working majority only to end a dispute.
+            if (canElect() && !set.history().isDisputed()) {
+                throw PlannedRecovery.outdated(set, "a majority of its voters replies to " + set.configuredAddress());
+            }
+            return recover();
+        }
+        if (!voters().equals(List.of(set.parts().self()))
                 || set.group().leadership().isEmpty()) {
             probe();
-            if (2 * voters.stream().filter(running::containsKey).count() <= voters.size()
-                    || running.values().stream().noneMatch(this::canBePrimary)) {
+            if (!canElect()) {
                 return recover();
             }
-            checkStillNeeded();
             announceAddresses();
             MemberProbe primary = awaitPrimary();
             try {
@@ -109,15 +110,20 @@ final class ForcedReconfiguration {
                 return runOn(awaitPrimary());
             }
         }
-        checkStillNeeded();
         return runHere();
     }
 
-    /** A plan changes a running majority only to end a dispute. */
-    private void checkStillNeeded() {
-        if (plan.isPresent() && !set.history().isDisputed()) {
-            throw PlannedRecovery.outdated(set, "a majority of its voters replies to " + set.configuredAddress());
-        }
+    private List<UUID> voters() {
+        return raft.membership().members().stream()
+                .filter(RaftMember::votes)
+                .map(RaftMember::id)
+                .toList();
+    }
+
+    private boolean canElect() {
+        List<UUID> voters = voters();
+        return 2 * voters.stream().filter(running::containsKey).count() > voters.size()
+                && running.values().stream().anyMatch(this::canBePrimary);
     }
 
     private BsonDocument runOn(MemberProbe primary) {
@@ -417,24 +423,26 @@ final class ForcedReconfiguration {
         // The caller's disconnect must not stop this halfway.
         Operation own = Operation.ofProcess(
                 "replSetReconfig", "admin", Deadline.never(set.parts().clock()));
-        set.leaveGroup();
-        MajorityLossRecovery.start(set);
-        BsonDocument loss = reportLoss();
-        List<BsonDocument> decision = plan.map(this::decision).orElseGet(set.history()::superseding);
-        set.startAlone();
         UUID self = set.parts().self();
-        set.superseded()
-                .record(
-                        raft.incarnation(),
-                        StoredConfig.alone(
-                                next.config()
-                                        .withMembers(List.of(next.member(self).orElseThrow()))
-                                        .with(
-                                                next.config().version() - 1,
-                                                next.config().term()),
-                                self),
-                        decision,
-                        own);
+        StoredConfig alone = StoredConfig.alone(
+                next.config()
+                        .withMembers(List.of(next.member(self).orElseThrow()))
+                        .with(next.config().version() - 1, next.config().term()),
+                self);
+        Optional<MajorityLossRecovery.Intent> intent = plan.map(planned ->
+                new MajorityLossRecovery.Intent(raft.incarnation(), alone, planned.lost(), planned.mayLoseWrites()));
+        set.leaveGroup();
+        MajorityLossRecovery.start(set, intent);
+        BsonDocument loss = reportLoss();
+        List<BsonDocument> decision = intent.isPresent()
+                ? intent.get()
+                        .decision(
+                                set,
+                                set.parts().data().time(),
+                                plan.orElseThrow().inspection().get())
+                : set.history().superseding();
+        set.startAlone();
+        set.superseded().record(raft.incarnation(), alone, decision, own);
         MajorityLossRecovery.end(set, own);
         set.changes().grow(next.config().term(), own);
         set.changes().store(next, own);
@@ -442,18 +450,6 @@ final class ForcedReconfiguration {
                 .filter(member -> !isSelf(member))
                 .forEach(member -> tell(member, new MemberRequests.ForceRequest(raft.incarnation(), Map.of(), true)));
         return loss;
-    }
-
-    private List<BsonDocument> decision(PlannedRecovery planned) {
-        List<BsonDocument> documents = new ArrayList<>(set.history().supersedingKnown());
-        documents.add(new RecoveryRecord(
-                        set.parts().data().time(),
-                        set.parts().clock().wallMillis(),
-                        lostMembers(),
-                        planned.mayLoseWrites(),
-                        planned.inspection().get())
-                .toStored());
-        return documents;
     }
 
     private List<String> lostMembers() {
@@ -466,7 +462,7 @@ final class ForcedReconfiguration {
 
     private BsonDocument reportLoss() {
         BsonTimestamp time = new BsonTimestamp(set.parts().data().time());
-        List<String> lost = lostMembers();
+        List<String> lost = plan.map(PlannedRecovery::lost).orElseGet(this::lostMembers);
         String warning = String.format(
                 Locale.ROOT,
                 "Writes after %s that reached only %s are lost, even if acknowledged. Keep those members stopped, and keep their files. See docs/runbooks/lost-majority.md.",

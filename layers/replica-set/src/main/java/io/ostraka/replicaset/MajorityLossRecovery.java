@@ -13,9 +13,18 @@ import java.io.UncheckedIOException;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
+import java.util.ArrayList;
+import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
+import org.bson.BsonArray;
+import org.bson.BsonBoolean;
+import org.bson.BsonDocument;
+import org.bson.BsonString;
+import org.bson.json.JsonMode;
+import org.bson.json.JsonWriterSettings;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 import org.slf4j.Logger;
 import org.slf4j.LoggerFactory;
 
@@ -32,15 +41,61 @@ final class MajorityLossRecovery {
     /** The file in {@link #APPLIED} with the cluster time of the last write that the recovery kept. */
     private static final String KEPT_THROUGH = "kept-through";
 
+    /** The file beside the log with the {@link Intent} of {@code recoverCluster}. */
+    private static final String INTENT = "intent";
+
     private static final Logger LOG = LoggerFactory.getLogger(MajorityLossRecovery.class);
 
     private MajorityLossRecovery() {}
 
+    /**
+     * Lets a restart finish a {@link PlannedRecovery}. Without it, the member would take itself for a copy.
+     *
+     * @param config a configuration of only this member
+     */
+    record Intent(UUID replaced, StoredConfig config, List<String> lost, boolean mayLoseWrites) {
+        private String toJson() {
+            return new BsonDocument("replaced", new BsonString(replaced.toString()))
+                    .append("config", config.toBson())
+                    .append(
+                            "lost",
+                            new BsonArray(lost.stream().map(BsonString::new).toList()))
+                    .append("mayLoseWrites", BsonBoolean.valueOf(mayLoseWrites))
+                    .toJson(JsonWriterSettings.builder()
+                            .outputMode(JsonMode.EXTENDED)
+                            .build());
+        }
+
+        private static Intent parse(String json) {
+            BsonDocument stored = BsonDocument.parse(json);
+            return new Intent(
+                    UUID.fromString(stored.getString("replaced").getValue()),
+                    StoredConfig.of(stored.getDocument("config")),
+                    stored.getArray("lost").stream()
+                            .map(member -> member.asString().getValue())
+                            .toList(),
+                    stored.getBoolean("mayLoseWrites").getValue());
+        }
+
+        /** Returns the documents that record this recovery. */
+        List<BsonDocument> decision(ReplicaSet set, long keptThrough, RecoveryRecord.@Nullable Inspection inspection) {
+            List<BsonDocument> documents = new ArrayList<>(set.history().supersedingKnown());
+            documents.add(
+                    new RecoveryRecord(keptThrough, set.parts().clock().wallMillis(), lost, mayLoseWrites, inspection)
+                            .toStored());
+            return documents;
+        }
+    }
+
     /** Applies the log of a running member that has left its group. */
-    static void start(ReplicaSet set) {
+    static void start(ReplicaSet set, Optional<Intent> intent) {
         Path member = set.parts().folder();
         try {
             Files.move(RaftFolder.of(member), member.resolve(REQUESTED), StandardCopyOption.ATOMIC_MOVE);
+            if (intent.isPresent()) {
+                Durable.replace(
+                        member.resolve(REQUESTED).resolve(INTENT), intent.get().toJson());
+            }
             Durable.sync(member);
         } catch (IOException e) {
             throw new UncheckedIOException(e);
@@ -106,7 +161,7 @@ final class MajorityLossRecovery {
         }
     }
 
-    /** Detaches the member under a new configuration. Idempotent. Must run before the member serves requests. */
+    /** Detaches the member under a new configuration, or follows its intent. Idempotent. Must run before the member serves requests. */
     static void finish(ReplicaSet set, Operation operation) {
         Path member = set.parts().folder();
         if (!Files.exists(member.resolve(APPLIED))) {
@@ -114,11 +169,28 @@ final class MajorityLossRecovery {
         }
         // A restored member has data, but no stored configuration.
         boolean initiated = set.known().isPresent() || (set.parts().opening().waits() && set.hadData());
-        if (initiated && set.group().isAlone()) {
+        if (Files.exists(member.resolve(APPLIED).resolve(INTENT))) {
+            followIntent(set, member.resolve(APPLIED), operation);
+        } else if (initiated && set.group().isAlone()) {
             ReplicaSetConfig original = set.config().orElseThrow();
             set.identity().detach(set.identity().aloneHere(original), original, operation);
         }
         end(set, operation);
+    }
+
+    private static void followIntent(ReplicaSet set, Path applied, Operation operation) {
+        try {
+            Intent intent = Intent.parse(Files.readString(applied.resolve(INTENT)));
+            if (!set.superseded()
+                    .all()
+                    .contains(new BsonString(intent.replaced().toString()))) {
+                long keptThrough = Long.parseLong(Files.readString(applied.resolve(KEPT_THROUGH)));
+                set.superseded()
+                        .record(intent.replaced(), intent.config(), intent.decision(set, keptThrough, null), operation);
+            }
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Ends the recovery, once the new configuration is stored. */

@@ -14,11 +14,16 @@ import org.jspecify.annotations.NullMarked;
  *
  * @param group the Raft group that the plan has seen
  * @param survivors the addresses of the members to keep, including this one
+ * @param lost the silent voters, and the hosts of a rival copy
  * @param inspection runs after the log is applied and before the member serves. It must be quick, and must not throw.
  */
 @NullMarked
 public record PlannedRecovery(
-        String group, List<String> survivors, boolean mayLoseWrites, Supplier<RecoveryRecord.Inspection> inspection) {
+        String group,
+        List<String> survivors,
+        List<String> lost,
+        boolean mayLoseWrites,
+        Supplier<RecoveryRecord.Inspection> inspection) {
 
     /** Makes this member the primary of the survivors. Throws, and changes nothing, if the plan no longer applies. */
     public void run(ReplicaSet set, Operation operation) {

@@ -1,23 +1,31 @@
 package io.ostraka.replicaset;
 
 import io.ostraka.core.bson.Records;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
+import org.jspecify.annotations.Nullable;
 
 /**
  * What a replica set stores about its last recovery by {@code recoverCluster}, so that a repeated command can still report it.
  *
  * @param keptThrough the cluster time of the last write that it kept
  * @param resumedAt the wall clock time of the recovery, in milliseconds
- * @param lost the addresses of the members that it left out
+ * @param lost the addresses of the voters and hosts that it left out
+ * @param inspection null if a restart has interrupted the recovery
  */
 @NullMarked
 public record RecoveryRecord(
-        long keptThrough, long resumedAt, List<String> lost, boolean mayHaveLostWrites, Inspection inspection) {
+        long keptThrough,
+        long resumedAt,
+        List<String> lost,
+        boolean mayHaveLostWrites,
+        @Nullable Inspection inspection) {
     private static final BsonString ID = new BsonString("recovery");
+    private static final Duration ORPHAN_RETENTION = Duration.ofDays(1);
 
     /**
      * What the survivor found after it had applied its log. Once it serves, a refresh can hide a missed migration.
@@ -32,6 +40,14 @@ public record RecoveryRecord(
 
     public static Optional<RecoveryRecord> of(ReplicaSet set) {
         return set.parts().data().find(ID).map(stored -> Records.decode(RecoveryRecord.class, stored));
+    }
+
+    /** Whether a donor must still keep the documents of a migration, because its recipient may have lost them. */
+    public boolean retainsOrphansOf(long migrationStart, long wallMillis) {
+        return mayHaveLostWrites
+                && migrationStart != 0
+                && migrationStart <= keptThrough
+                && wallMillis < resumedAt + ORPHAN_RETENTION.toMillis();
     }
 
     BsonDocument toStored() {

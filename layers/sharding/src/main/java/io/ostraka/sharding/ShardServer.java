@@ -13,6 +13,7 @@ import io.ostraka.node.command.statistics.CollectionStats;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.replicaset.RecoveryRecord;
 import io.ostraka.sharding.mover.CopyJobs;
 import io.ostraka.sharding.mover.CopyPeers;
 import io.ostraka.sharding.mover.CopySource;
@@ -146,6 +147,9 @@ public final class ShardServer implements AutoCloseable {
                 term);
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.shortenHistoryTo(member.history()::expendableBefore);
+        deleter.postpone(task -> RecoveryRecord.of(member.set())
+                .filter(recovery -> recovery.retainsOrphansOf(task.startTime(), clock.wallMillis()))
+                .isPresent());
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         CopyJobs jobs = new CopyJobs(term, clock, MoveLimits.DEFAULT, member.background(), parts.counters());
         CopyPeers peers = new CopyPeers(jobs, client, config);

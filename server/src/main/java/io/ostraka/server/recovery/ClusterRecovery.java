@@ -118,8 +118,8 @@ public final class ClusterRecovery {
     private void carryOut(Step step, @Nullable String configPrimary, BsonDocument shardStates) {
         String group =
                 Objects.requireNonNull(survey.copies().get(step.source())).group();
-        SurvivorCommands.Request request =
-                new SurvivorCommands.Request(group, step.survivors(), step.mayLoseWrites(), configPrimary, shardStates);
+        SurvivorCommands.Request request = new SurvivorCommands.Request(
+                group, step.survivors(), step.lost(), step.mayLoseWrites(), configPrimary, shardStates);
         try {
             var _ = call(
                     step.source(),

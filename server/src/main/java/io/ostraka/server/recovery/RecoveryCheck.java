@@ -110,8 +110,10 @@ public final class RecoveryCheck {
         Set<String> compared = new HashSet<>();
         Set<RecoveryRecord.Mismatch> mismatches = new LinkedHashSet<>();
         for (RecoveryRecord recovery : records.values()) {
-            compared.addAll(recovery.inspection().compared());
-            mismatches.addAll(recovery.inspection().mismatches());
+            if (recovery.inspection() instanceof RecoveryRecord.Inspection inspection) {
+                compared.addAll(inspection.compared());
+                mismatches.addAll(inspection.mismatches());
+            }
         }
         for (Survey.ReplicaSet set : survey.sets()) {
             if (set.config() || !(mayHaveLostWrites(set) || mayHaveLostWrites(config))) {
@@ -141,6 +143,10 @@ public final class RecoveryCheck {
                     && entry.getValue().mayHaveLostWrites()) {
                 RecentCommits.Period period = TornTransactions.periodOf(entry.getValue());
                 periods.put(shard, period);
+                if (entry.getValue().inspection() == null) {
+                    unchecked.add(
+                            "The transactions that " + shard + " had prepared: it was restarted during its recovery.");
+                }
                 after = Math.min(after, period.after());
                 through = Math.max(through, period.through());
             }

@@ -121,9 +121,6 @@ final class Surveyor {
         List<String> members = new ArrayList<>(reply.copy().voters());
         reply.copy().members().forEach(member -> members.add(member.address()));
         reply.shards().forEach(shard -> members.addAll(shard.members()));
-        if (reply.copy().lastRecovery() != null && reply.copy().is(MemberCopy.Condition.DISPUTED)) {
-            members.addAll(reply.copy().lastRecovery().lost());
-        }
         List<String> hosts = new ArrayList<>();
         for (HostRow host : reply.hosts()) {
             if (host.state() != HostRow.State.REMOVED) {

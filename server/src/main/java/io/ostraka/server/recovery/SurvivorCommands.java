@@ -63,6 +63,7 @@ public final class SurvivorCommands {
     public record Request(
             String group,
             List<String> survivors,
+            List<String> lost,
             boolean mayLoseWrites,
             @Nullable String configPrimary,
             BsonDocument shardStates) {}
@@ -116,7 +117,12 @@ public final class SurvivorCommands {
     }
 
     private BsonDocument recover(Request request, Operation operation) {
-        new PlannedRecovery(request.group(), request.survivors(), request.mayLoseWrites(), () -> inspect(request))
+        new PlannedRecovery(
+                        request.group(),
+                        request.survivors(),
+                        request.lost(),
+                        request.mayLoseWrites(),
+                        () -> inspect(request))
                 .run(member.set(), operation);
         return new BsonDocument();
     }

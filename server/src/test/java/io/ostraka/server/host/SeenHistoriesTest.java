@@ -129,4 +129,24 @@ class SeenHistoriesTest {
         assertThat(seen(forced, CURRENT, CURRENT.forced(101, List.of())).standing())
                 .containsExactly(CURRENT.forced(101, List.of()));
     }
+
+    @Test
+    void onlyAnOperatorChoosesBetweenTwoRecoveries() {
+        History first = CURRENT.followedBy(7, "h", 9, 5)
+                .withVoters(List.of("a", "d", "e"))
+                .forced(100, List.of(0L));
+        History second =
+                CURRENT.followedBy(8, "i", 9, 5).withVoters(List.of("b")).forced(200, List.of(0L));
+        Map<String, History> held = Map.of("a", first, "d", first, "e", first, "b", second);
+
+        SeenHistories dispute = seen(CURRENT, first, second).decide(held, Set.of());
+        assertThat(dispute.standing()).containsExactly(first, second);
+
+        History recoveredAgain = first.forced(300, List.of(0L, 100L));
+        assertThat(dispute.withHeld(recoveredAgain).standing()).containsExactly(second, recoveredAgain);
+        for (List<Long> overruled : List.of(List.of(0L, 100L, 200L), List.<Long>of())) {
+            History chosen = first.forced(300, overruled);
+            assertThat(dispute.withHeld(chosen).withHeld(second).standing()).containsExactly(chosen);
+        }
+    }
 }

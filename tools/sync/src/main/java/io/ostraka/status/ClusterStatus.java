@@ -19,7 +19,12 @@ import org.jspecify.annotations.Nullable;
 /** What {@code ostraka status} reports. The components are the fields of its JSON output, which omits null ones. */
 @NullMarked
 public record ClusterStatus(
-        boolean healthy, List<Host> hosts, List<ReplicaSet> replicaSets, List<Move> moves, List<Problem> problems) {
+        boolean healthy,
+        List<Host> hosts,
+        List<Locality> localities,
+        List<ReplicaSet> replicaSets,
+        List<Move> moves,
+        List<Problem> problems) {
     private static final String DOWN = "DOWN";
 
     /**
@@ -38,10 +43,13 @@ public record ClusterStatus(
             @Nullable Integer keys,
             @Nullable Boolean sameKeys) {}
 
-    /** {@code lostMajority} is true if it has no primary, and no more than half of its members reply. */
+    /** What the loss of a locality would do, as {@code listHosts} says it. */
+    public record Locality(String name, String ifLost, List<String> replicaSets) {}
+
+    /** {@code lostMajority} is true if it has no primary, and no more than half of its voters reply. */
     public record ReplicaSet(String name, @Nullable String primary, boolean lostMajority, List<Member> members) {}
 
-    public record Member(String address, String state, String version, long lagSeconds) {}
+    public record Member(String address, String state, String version, long lagSeconds, boolean votes) {}
 
     /** A move of a member, or of data as {@code clusterOverview} names it. */
     public record Move(String kind, String subject, String description, String waitingFor) {}
@@ -61,10 +69,11 @@ public record ClusterStatus(
             // A host without a cluster probes config servers that do not exist, and have lost nothing.
             if (problem.code().equals("notJoined")
                     && documents(overview, "hosts").isEmpty()) {
-                return new ClusterStatus(false, List.of(), List.of(), List.of(), List.of(problem));
+                return new ClusterStatus(false, List.of(), List.of(), List.of(), List.of(), List.of(problem));
             }
         }
-        return new ClusterStatus(problems.isEmpty(), hosts(overview), sets, moves(overview), problems);
+        return new ClusterStatus(
+                problems.isEmpty(), hosts(overview), localities(overview), sets, moves(overview), problems);
     }
 
     String toJson() {
@@ -92,22 +101,37 @@ public record ClusterStatus(
         return hosts;
     }
 
+    private static List<Locality> localities(BsonDocument overview) {
+        List<Locality> localities = new ArrayList<>();
+        for (BsonDocument locality : documents(overview, "localities")) {
+            localities.add(
+                    new Locality(text(locality, "name"), text(locality, "ifLost"), strings(locality, "replicaSets")));
+        }
+        return localities;
+    }
+
     private static ReplicaSet replicaSet(String name, List<BsonDocument> described) {
         List<Member> members = new ArrayList<>();
         String primary = null;
+        int voters = 0;
         int running = 0;
         for (BsonDocument each : described) {
             Member member = new Member(
-                    text(each, "host"), text(each, "state"), text(each, "version"), number(each, "lagSeconds"));
+                    text(each, "host"),
+                    text(each, "state"),
+                    text(each, "version"),
+                    number(each, "lagSeconds"),
+                    !each.containsKey("votes") || number(each, "votes") > 0);
             members.add(member);
             if (member.state().equals("PRIMARY")) {
                 primary = member.address();
             }
-            if (!member.state().equals(DOWN)) {
-                running++;
+            if (member.votes()) {
+                voters++;
+                running += member.state().equals(DOWN) ? 0 : 1;
             }
         }
-        return new ReplicaSet(name, primary, primary == null && 2 * running <= members.size(), members);
+        return new ReplicaSet(name, primary, primary == null && 2 * running <= voters, members);
     }
 
     private static List<Move> moves(BsonDocument overview) {
@@ -137,7 +161,7 @@ public record ClusterStatus(
             problems.add(new Problem(
                     "lostMajority",
                     "No majority of " + String.join(", ", lost) + " is reachable",
-                    "Start the members that are down. If they cannot return, follow docs/runbooks/lost-majority.md.",
+                    "Start the members that are down. If they cannot return, run 'ostraka recover' with the same address and login; it prints its plan first. See docs/runbooks/lost-majority.md.",
                     ""));
         }
         for (BsonDocument found : documents(overview, "problems")) {

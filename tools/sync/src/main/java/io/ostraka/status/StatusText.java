@@ -22,6 +22,11 @@ final class StatusText {
     static String of(ClusterStatus status) {
         StringBuilder text = new StringBuilder();
         appendTable(text, List.of("HOST", "STATE", "VERSION", "LOCALITY", "ZONES", "KEYS"), hostRows(status));
+        List<List<String>> localities = new ArrayList<>();
+        for (ClusterStatus.Locality locality : status.localities()) {
+            localities.add(List.of(locality.name(), locality.ifLost(), String.join(",", locality.replicaSets())));
+        }
+        appendTable(text, List.of("LOCALITY", "IF LOST", "AFFECTED"), localities);
         appendTable(text, List.of("REPLICA SET", "MEMBER", "STATE", "VERSION", "LAG"), memberRows(status));
         List<List<String>> moves = new ArrayList<>();
         for (Move move : status.moves()) {
@@ -69,7 +74,8 @@ final class StatusText {
         for (ReplicaSet set : status.replicaSets()) {
             for (Member member : set.members()) {
                 String lag = member.lagSeconds() == 0 ? "" : member.lagSeconds() + " s";
-                rows.add(List.of(set.name(), member.address(), member.state(), member.version(), lag));
+                String state = member.state() + (member.votes() ? "" : " (no vote)");
+                rows.add(List.of(set.name(), member.address(), state, member.version(), lag));
             }
         }
         return rows;

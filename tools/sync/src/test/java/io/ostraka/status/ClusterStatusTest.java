@@ -12,6 +12,7 @@ import org.junit.jupiter.api.Test;
 class ClusterStatusTest {
     private static final String HEALTHY = """
             {hosts: [{host: 'a:1', state: 'up', version: '0.9.0', locality: 'east', zones: ['EU', 'US']}],
+             localities: [{name: 'east', ifLost: 'mayLoseWrites', replicaSets: ['config', 'shard0']}],
              routers: [{host: 'a:1', version: '0.9.0', keys: 2, sameKeys: true}],
              configServers: [{host: 'a:2', state: 'PRIMARY', version: '0.9.0'}],
              shards: [{shard: 'shard0', members: [{host: 'a:3', state: 'PRIMARY', version: '0.9.0'},
@@ -32,6 +33,9 @@ class ClusterStatusTest {
         assertThat(StatusText.of(with("{}"))).isEqualTo("""
                 HOST  STATE  VERSION  LOCALITY  ZONES  KEYS
                 a:1   up     0.9.0    east      EU,US  2
+
+                LOCALITY  IF LOST        AFFECTED
+                east      mayLoseWrites  config,shard0
 
                 REPLICA SET  MEMBER  STATE      VERSION  LAG
                 config       a:2     PRIMARY    0.9.0    -
@@ -67,7 +71,8 @@ class ClusterStatusTest {
 
         assertThat(status.healthy()).isFalse();
         assertThat(status.replicaSets()).extracting(ReplicaSet::lostMajority).containsExactly(true, false);
-        assertThat(StatusText.of(status)).contains("No majority of config is", "docs/runbooks/lost-majority.md");
+        assertThat(StatusText.of(status))
+                .contains("No majority of config is", "ostraka recover", "docs/runbooks/lost-majority.md");
     }
 
     @Test
@@ -97,5 +102,16 @@ class ClusterStatusTest {
         assertThat(StatusText.of(status))
                 .contains("x\\u001b[2J$1", "db.c\\u000aNo problems.", "\\u202e", "a\\u0007")
                 .matches("[\\n -~]*");
+    }
+
+    @Test
+    void onlyVotersCountForAMajority() {
+        ClusterStatus status = with("""
+                {configServers: [{host: 'a:2', state: 'SECONDARY'}, {host: 'b:2', state: 'DOWN', votes: 0}],
+                 shards: [{shard: 'shard0', members: [{host: 'a:3', state: 'SECONDARY'}, {host: 'b:3', state: 'DOWN'},
+                                                      {host: 'c:3', state: 'SECONDARY', votes: 0}]}]}""");
+
+        assertThat(status.replicaSets()).extracting(ReplicaSet::lostMajority).containsExactly(false, true);
+        assertThat(StatusText.of(status)).contains("SECONDARY (no vote)");
     }
 }

@@ -107,7 +107,7 @@ final class HostOutages {
             return "Writes fail until the members elect one. Most of them run, so that should take only seconds."
                     + " Otherwise, the logs of their hosts give the cause.";
         }
-        String effect = "Writes fail until a majority of the members runs.";
+        String effect = "Writes fail until a majority of the voters runs.";
         if (lostHosts.isEmpty()) {
             return effect + LOST_MAJORITY;
         }
@@ -120,7 +120,8 @@ final class HostOutages {
                             ? "Start one of them on its data directory."
                             : "Start them on their data directories.");
         }
-        return effect + start + " If no majority can return, follow docs/runbooks/lost-majority.md.";
+        return effect + start
+                + " If no majority can return, run 'ostraka recover'; see docs/runbooks/lost-majority.md.";
     }
 
     private static String title(List<String> sets) {

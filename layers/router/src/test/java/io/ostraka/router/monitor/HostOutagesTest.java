@@ -47,7 +47,10 @@ class HostOutagesTest {
                 .containsEntry("title", "config and shard0 have no primary")
                 .containsEntry("command", "");
         assertThat(problems.getFirst().getString("detail"))
-                .contains("Hosts b:10 and c:10 do not answer. Start one of them", "docs/runbooks/lost-majority.md")
+                .contains(
+                        "Hosts b:10 and c:10 do not answer. Start one of them",
+                        "ostraka recover",
+                        "docs/runbooks/lost-majority.md")
                 .doesNotContain("mongod");
     }
 

@@ -81,6 +81,8 @@ public final class RangeDeleter {
     private volatile LongSupplier batchDelayMillis = () -> 0;
     private volatile IntSupplier maxBatchSize = () -> 0;
     private volatile LongFunction<List<Long>> expendableBefore = _ -> List.of();
+    private volatile Predicate<RangeDeletionTask> postponed = _ -> false;
+
     /** Held while one range is being cleaned. */
     private final ReentrantLock cleaning = new ReentrantLock();
 
@@ -122,6 +124,11 @@ public final class RangeDeleter {
         expendableBefore = times;
     }
 
+    /** Sets which deletions wait although they are due. An operation that needs one still runs it. */
+    public void postpone(Predicate<RangeDeletionTask> tasks) {
+        postponed = tasks;
+    }
+
     public void start() {
         task.every(Duration.ofMillis(limits.lookMillis), _ -> round());
     }
@@ -129,7 +136,9 @@ public final class RangeDeleter {
     private void round() {
         long historyStart = historyStart();
         for (RangeDeletionTask row : rows()) {
-            if (row.notBeforeMillis() <= clock.wallMillis() && !row.isRetainedBy(historyStart)) {
+            if (row.notBeforeMillis() <= clock.wallMillis()
+                    && !row.isRetainedBy(historyStart)
+                    && !postponed.test(row)) {
                 try {
                     clean(row, true);
                 } catch (CommandException notNow) {

@@ -1,6 +1,7 @@
 package io.ostraka.acceptance.hosts;
 
 import static org.assertj.core.api.Assertions.assertThat;
+import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
 import com.mongodb.client.ClientSession;
 import com.mongodb.client.MongoClient;
@@ -9,6 +10,12 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.PrivateFiles;
+import io.ostraka.core.operation.Deadline;
+import io.ostraka.core.operation.Operation;
+import io.ostraka.core.time.Clock;
+import io.ostraka.replicaset.MemberCopy;
+import io.ostraka.replicaset.PlannedRecovery;
+import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.host.Host;
 import io.ostraka.sharding.hosts.HostProfile;
 import io.ostraka.status.RecoverTool;
@@ -196,8 +203,38 @@ class HostRecoveryTest {
                             "The index email of bank.users does not match")
                     .doesNotContain("bank.intact", "Not checked");
             assertThat(result.code()).isEqualTo(3);
-            System.out.println(result);
         }
+    }
+
+    @Test
+    @Tag("long")
+    void aRestartDuringTheRecoveryDoesNotDetachTheSurvivor() {
+        hosts.start(0, new HostProfile("dc1", null, 1));
+        hosts.start(1, new HostProfile("dc1", null, 1));
+        hosts.start(2, new HostProfile("dc2", null, 0));
+        hosts.init(0);
+        insert(0, "before");
+        awaitSurvivor();
+        hosts.stop(0, 1);
+        ReplicaSet set = hosts.get(2).memberOf("shard0").orElseThrow().member().set();
+        PlannedRecovery failing = new PlannedRecovery(
+                MemberCopy.of(set).group(), List.of(set.configuredAddress()), List.of(hosts.address(0)), true, () -> {
+                    throw new IllegalStateException("crash");
+                });
+        assertThatThrownBy(
+                        () -> failing.run(set, Operation.ofProcess("recover", "admin", Deadline.never(Clock.SYSTEM))))
+                .hasMessage("crash");
+        hosts.stop(2);
+        restart(2);
+        Awaiting.await(PATIENCE, () -> recover(2).out().contains("--lost dc1\n"));
+
+        Result result = recover(2, "--lost", "dc1");
+        assertThat(result.out())
+                .as(result.err())
+                .contains("Recovered config, shard1.", "Not checked. The transactions that shard0 had prepared");
+        assertThat(result.code()).isEqualTo(3);
+        insert(2, "after");
+        assertThat(read(2)).containsExactlyInAnyOrder("before", "after");
     }
 
     private void createTwoPlusTwo() {

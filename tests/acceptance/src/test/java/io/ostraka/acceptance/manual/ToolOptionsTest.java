@@ -6,6 +6,7 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.backup.cli.BackupTool;
 import io.ostraka.lab.cli.LabCommand;
+import io.ostraka.status.RecoverTool;
 import io.ostraka.status.StatusTool;
 import io.ostraka.sync.cli.SyncTool;
 import io.ostraka.sync.client.Output;
@@ -25,6 +26,7 @@ class ToolOptionsTest {
     private static final List<String> COMMANDS = List.of(
             "init",
             "status",
+            "recover",
             "cluster",
             "demo",
             "backup",
@@ -72,6 +74,7 @@ class ToolOptionsTest {
             case "backup", "restore" -> BackupTool.run(words, new Reporter(writer, writer, false), stop);
             case "undo" -> UndoTool.run(options, writer, writer, stop);
             case "status" -> StatusTool.run(options, new Output(writer, writer), stop);
+            case "recover" -> RecoverTool.run(options, new Output(writer, writer), stop);
             case "sync" -> SyncTool.run(options, new Output(writer, writer), stop);
             case "lab" -> LabCommand.run(options, writer, writer, false);
             default -> runInChildProcess(words, writer);

@@ -55,7 +55,7 @@ class AuthorizationMatrixTest {
             Map.entry("tenantStats", "readAnyDatabase readWriteAnyDatabase backup searchCoordinator __queryableBackup"),
             Map.entry("listHosts", "clusterManager clusterMonitor searchCoordinator"),
             Map.entry(
-                    "moveTenant releaseTenant rejoinCluster removeHost unbindZone commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
+                    "moveTenant releaseTenant recoverCluster rejoinCluster removeHost unbindZone commitShardRemoval shardDrainingStatus startShardDraining stopShardDraining getTransitionToDedicatedConfigServerStatus transitionFromDedicatedConfigServer",
                     "clusterManager"));
 
     @TempDir
