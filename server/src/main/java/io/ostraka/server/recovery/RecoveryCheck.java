@@ -22,8 +22,11 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.TreeSet;
 import org.bson.BsonArray;
+import org.bson.BsonBoolean;
 import org.bson.BsonDocument;
+import org.bson.BsonInt32;
 import org.bson.BsonValue;
 import org.jspecify.annotations.NullMarked;
 
@@ -175,8 +178,11 @@ public final class RecoveryCheck {
     }
 
     private void checkMetadata() {
+        Set<String> databases = databasesOnShards();
         for (BsonDocument stored : services.ofConfig(ClusterCatalog.DATABASES, limited())) {
-            String database = stored.getString("_id").getValue();
+            databases.add(stored.getString("_id").getValue());
+        }
+        for (String database : databases) {
             attempt("The metadata of " + database, () -> {
                 BsonDocument request =
                         new CheckMetadataRequest(database, true, Optional.empty(), Optional.empty()).toBson();
@@ -189,6 +195,25 @@ public final class RecoveryCheck {
                 }
             });
         }
+    }
+
+    /** The config servers can have lost the creation of a database. */
+    private Set<String> databasesOnShards() {
+        RawDocument request = RawDocument.of(
+                new BsonDocument("listDatabases", new BsonInt32(1)).append("nameOnly", BsonBoolean.TRUE));
+        Set<String> names = new TreeSet<>();
+        for (Survey.ReplicaSet set : survey.sets()) {
+            String primary = survey.primaryOf(set).orElse(null);
+            if (set.shard() != null && primary != null) {
+                for (BsonValue database : client.run(primary, "admin", request, limited())
+                        .toBson()
+                        .getArray("databases")) {
+                    names.add(database.asDocument().getString("name").getValue());
+                }
+            }
+        }
+        names.removeAll(Set.of("admin", "config", "local"));
+        return names;
     }
 
     private void checkGlobalIndexes() {

@@ -18,11 +18,14 @@ import io.ostraka.replicaset.PlannedRecovery;
 import io.ostraka.replicaset.ReplicaSet;
 import io.ostraka.server.host.Host;
 import io.ostraka.sharding.hosts.HostProfile;
+import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.status.RecoverTool;
 import io.ostraka.sync.client.Output;
 import java.io.IOException;
 import java.io.PrintWriter;
 import java.io.StringWriter;
+import java.net.InetAddress;
+import java.net.ServerSocket;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
@@ -86,11 +89,20 @@ class HostRecoveryTest {
         assertThat(plan.out().lines().filter(line -> line.endsWith(" none"))).hasSize(3);
         assertRefused(recover(2, "--lost", hosts.address(0)), "No reply came from dc1");
 
-        long start = System.nanoTime();
-        assertSucceeds(
-                recover(2, "--lost", "dc1"), "Recovered config, shard0, shard1.", "No acknowledged write was lost");
-        insert(3, "after");
-        assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+        List<ServerSocket> silent = new ArrayList<>();
+        try {
+            listenSilently(silent, 0, 1);
+            long start = System.nanoTime();
+            assertSucceeds(
+                    recover(2, "--lost", "dc1"), "Recovered config, shard0, shard1.", "No acknowledged write was lost");
+            insert(3, "after");
+            System.out.println("TOOK " + Duration.ofNanos(System.nanoTime() - start));
+            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+        } finally {
+            for (ServerSocket socket : silent) {
+                socket.close();
+            }
+        }
         assertSucceeds(recoverWithKey(3, "dc1"), "already recovered");
         assertThat(read(2)).containsExactlyInAnyOrder("before", "last", "after");
 
@@ -148,10 +160,7 @@ class HostRecoveryTest {
     @Test
     @Tag("long")
     void whatALaggingSurvivorMissedIsNamed() throws IOException {
-        hosts.start(0, new HostProfile("dc1", null, 1));
-        hosts.start(1, new HostProfile("dc1", null, 1));
-        hosts.start(2, new HostProfile("dc2", null, 0));
-        hosts.init(0);
+        createTwoPlusOne();
         Admin admin = admin(0);
         admin.run("{balancerStop: 1}");
         admin.run("{enableSharding: 'bank', primaryShard: 'shard0'}");
@@ -169,29 +178,14 @@ class HostRecoveryTest {
                                 "{createIndexes: 'users', indexes: [{key: {email: 1}, name: 'email', unique: true, global: true}]}"));
         collection(0, "moved").insertOne(new Document("_id", 100));
         transact("intact", 1, 101);
-        awaitSurvivor();
-        hosts.stop(2);
-        Path earlier = Snapshots.take(hosts.directory(2), directory.resolve("earlier"));
-        restart(2);
+        Path earlier = snapshotSurvivor();
         transact("accounts", 2, 102);
         transact("accounts", 103, 3);
         for (int team = 0; team < 12; team++) {
             collection(0, "users").insertOne(new Document("team", team).append("email", "e" + team));
         }
         admin.run("{moveChunk: 'bank.moved', find: {_id: 100}, to: 'shard1'}");
-        awaitSurvivor();
-        hosts.stop(2);
-        hosts.stop(0, 1);
-        Snapshots.putBack(earlier.resolve("members/shard1"), hosts.directory(2).resolve("members/shard1"));
-        restart(2);
-        Awaiting.await(
-                PATIENCE,
-                () -> recover(2)
-                                .out()
-                                .lines()
-                                .filter(line -> line.contains("those after"))
-                                .count()
-                        == 3);
+        loseFirstLocality(earlier, "shard1");
 
         for (Result result : List.of(recover(2, "--lost", "dc1"), recoverWithKey(2, "dc1"))) {
             assertThat(result.out())
@@ -209,10 +203,7 @@ class HostRecoveryTest {
     @Test
     @Tag("long")
     void aRestartDuringTheRecoveryDoesNotDetachTheSurvivor() {
-        hosts.start(0, new HostProfile("dc1", null, 1));
-        hosts.start(1, new HostProfile("dc1", null, 1));
-        hosts.start(2, new HostProfile("dc2", null, 0));
-        hosts.init(0);
+        createTwoPlusOne();
         insert(0, "before");
         awaitSurvivor();
         hosts.stop(0, 1);
@@ -234,7 +225,62 @@ class HostRecoveryTest {
                 .contains("Recovered config, shard1.", "Not checked. The transactions that shard0 had prepared");
         assertThat(result.code()).isEqualTo(3);
         insert(2, "after");
-        assertThat(read(2)).containsExactlyInAnyOrder("before", "after");
+        restart(0, 1);
+        HostGroup.awaitSettled(admin(2), 3, 3);
+        assertThat(read(0)).containsExactlyInAnyOrder("before", "after");
+    }
+
+    @Test
+    @Tag("long")
+    void whatALaggingConfigServerMissedIsNamed() {
+        createTwoPlusOne();
+        admin(0).run("{balancerStop: 1}");
+        admin(0).run("{enableSharding: 'bank', primaryShard: 'shard0'}");
+        admin(0).run("{shardCollection: 'bank.moved', key: {_id: 1}}");
+        Path earlier = snapshotSurvivor();
+        admin(0).run("{moveChunk: 'bank.moved', find: {_id: 100}, to: 'shard1'}");
+        client(0).getDatabase("later").getCollection("things").insertOne(new Document());
+        loseFirstLocality(earlier, "config");
+
+        Result result = recover(2, "--lost", "dc1");
+        assertThat(result.out())
+                .as(result.err())
+                .contains("disagreed on its ranges of bank.moved", "later.things")
+                .doesNotContain("Not checked");
+        assertThat(result.code()).isEqualTo(3);
+    }
+
+    private Path snapshotSurvivor() {
+        awaitSurvivor();
+        hosts.stop(2);
+        Path snapshot = Snapshots.take(hosts.directory(2), directory.resolve("earlier"));
+        restart(2);
+        return snapshot;
+    }
+
+    /** Leaves only the host in dc2, whose member of one replica set has not replicated since a snapshot. */
+    private void loseFirstLocality(Path snapshot, String lagging) {
+        awaitSurvivor();
+        hosts.stop(2);
+        hosts.stop(0, 1);
+        Snapshots.putBack(
+                snapshot.resolve("members/" + lagging), hosts.directory(2).resolve("members/" + lagging));
+        restart(2);
+        Awaiting.await(
+                PATIENCE,
+                () -> recover(2)
+                                .out()
+                                .lines()
+                                .filter(line -> line.contains("those after"))
+                                .count()
+                        == 3);
+    }
+
+    private void createTwoPlusOne() {
+        hosts.start(0, new HostProfile("dc1", null, 1));
+        hosts.start(1, new HostProfile("dc1", null, 1));
+        hosts.start(2, new HostProfile("dc2", null, 0));
+        hosts.init(0);
     }
 
     private void createTwoPlusTwo() {
@@ -262,6 +308,17 @@ class HostRecoveryTest {
                 .memberOf(set)
                 .map(found -> found.member().snapshots().time())
                 .orElse(0L);
+    }
+
+    /** Makes requests to stopped hosts time out, as over a cut link. */
+    private void listenSilently(List<ServerSocket> sockets, int... stopped) throws IOException {
+        for (int host : stopped) {
+            for (int offset = 0; offset < HostGroup.PORTS; offset++) {
+                ServerSocket socket = new ServerSocket(
+                        HostRow.port(hosts.address(host)) + offset, 1_000, InetAddress.getLoopbackAddress());
+                sockets.add(socket);
+            }
+        }
     }
 
     private void restart(int... stopped) {

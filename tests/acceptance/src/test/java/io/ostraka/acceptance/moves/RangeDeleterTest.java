@@ -4,6 +4,7 @@ import static io.ostraka.sharding.state.StateCollection.MIGRATION_RECIPIENTS;
 import static org.assertj.core.api.Assertions.assertThat;
 import static org.assertj.core.api.Assertions.assertThatThrownBy;
 
+import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.acceptance.support.InProcess;
 import io.ostraka.acceptance.support.Owners;
 import io.ostraka.core.operation.BackgroundScheduler;
@@ -22,15 +23,19 @@ import io.ostraka.node.catalog.CollectionEntry;
 import io.ostraka.node.expiry.OplogTruncator;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.replicaset.RecoveryRecord;
 import io.ostraka.server.process.MemberProcess;
 import io.ostraka.sharding.config.balancer.Balancer;
 import io.ostraka.sharding.shard.RangeDeleter;
 import io.ostraka.sharding.state.MigratedRange;
 import io.ostraka.sharding.state.MigrationRecipientDocument;
+import io.ostraka.sharding.state.RangeDeletionTask;
+import io.ostraka.sharding.state.StateCollection;
 import io.ostraka.sharding.stats.ShardCounters;
 import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import java.nio.file.Path;
+import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
 import java.util.UUID;
@@ -166,6 +171,37 @@ class RangeDeleterTest {
             MIGRATION_RECIPIENTS.delete(member.atomicWrite(), NEW_MOVE, operation(member));
             assertThat(deleter.finishAll()).isZero();
             assertThat(documents(member)).isZero();
+        });
+    }
+
+    @Test
+    void aDonorThatMayHaveLostWritesKeepsEarlierOrphansForADay() {
+        long now = Clock.SYSTEM.wallMillis();
+        RecoveryRecord recovery = new RecoveryRecord(50, now, List.of(), true, null);
+        assertThat(recovery.retainsOrphansOf(40, now + Duration.ofDays(1).toMillis()))
+                .isFalse();
+        withDocuments(3, 0, (member, deleter, entry) -> {
+            member.transact(List.of(), List.of(THINGS), operation(member), evaluation -> {
+                Owners.set(evaluation, THINGS, owning(KeyRanges.NONE));
+                return null;
+            });
+            MigratedRange before = new MigratedRange(OLD_MOVE, THINGS, entry.uuid(), new KeyRange(bound(1), bound(2)));
+            MigratedRange after = new MigratedRange(NEW_MOVE, THINGS, entry.uuid(), new KeyRange(bound(2), bound(9)));
+            StateCollection.RANGE_DELETIONS.put(
+                    member.atomicWrite(),
+                    new RangeDeletionTask(before, Optional.empty(), 0, Optional.empty(), 40),
+                    operation(member));
+            StateCollection.RANGE_DELETIONS.put(
+                    member.atomicWrite(),
+                    new RangeDeletionTask(after, Optional.empty(), 0, Optional.empty(), 60),
+                    operation(member));
+
+            deleter.postpone(task -> recovery.retainsOrphansOf(task.startTime(), now));
+            deleter.start();
+
+            Awaiting.await(() -> deleter.pending() < 2);
+            assertThat(documents(member)).isEqualTo(1);
+            assertThat(deleter.finishAll()).isZero();
         });
     }
 }
