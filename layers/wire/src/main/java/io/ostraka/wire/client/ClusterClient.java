@@ -39,6 +39,7 @@ import java.util.concurrent.atomic.AtomicBoolean;
 import org.bson.BsonArray;
 import org.bson.BsonTimestamp;
 import org.bson.BsonValue;
+import org.jspecify.annotations.Nullable;
 
 /**
  * Sends commands to other processes of the cluster. Any number of requests wait at once on few connections, which are
@@ -417,6 +418,12 @@ public final class ClusterClient implements AutoCloseable {
             // Killed or late here is killed there: nobody else would ever stop it.
             sent.cancel();
         }
+    }
+
+    /** Starts to connect to a process, and returns that attempt. Returns null if there is a connection. */
+    public @Nullable CompletableFuture<?> connectIfNeeded(String address) {
+        Peer peer = peer(address);
+        return peer.isConnected() ? null : peer.connect();
     }
 
     /** Opens a connection for pipelined requests. The caller closes it. */

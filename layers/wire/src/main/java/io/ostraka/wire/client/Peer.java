@@ -216,4 +216,9 @@ final class Peer {
         ordered.close();
         exclusive.close();
     }
+
+    /** Opens the first connection, unless it is open or being opened. */
+    CompletableFuture<?> connect() {
+        return slots.getFirst().start();
+    }
 }

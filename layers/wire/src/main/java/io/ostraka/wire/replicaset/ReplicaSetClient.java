@@ -22,6 +22,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.atomic.AtomicBoolean;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.Function;
@@ -37,6 +38,7 @@ import org.jspecify.annotations.Nullable;
 @NullMarked
 public final class ReplicaSetClient {
     private static final long DISCOVERY_TIMEOUT_MILLIS = 2_000;
+    private static final Duration SLOW_CONNECTION = Duration.ofSeconds(1);
     private static final Duration RETRY_INTERVAL = Duration.ofMillis(50);
 
     /** Limits how often interruptions restart the wait for a primary, because a command itself can cause them. */
@@ -185,9 +187,11 @@ public final class ReplicaSetClient {
         for (StartedCommand started = firstAttempt; ; started = null) {
             List<CommandException> errors = new ArrayList<>();
             CommandException foreign = null;
-            for (String member : started == null ? primaryFirst() : startingWith(started.address())) {
+            for (String candidate : started == null ? primaryFirst() : startingWith(started.address())) {
                 long sent = clock.nanos();
+                String member = candidate;
                 try {
+                    member = started != null && errors.isEmpty() ? candidate : avoidSilent(candidate, operation);
                     RawDocument reply = started != null && errors.isEmpty()
                             ? started.finish()
                             : client.run(member, database, command, sequences, operation);
@@ -229,6 +233,30 @@ public final class ReplicaSetClient {
             discover(operation);
             operation.sleep(RETRY_INTERVAL);
         }
+    }
+
+    /**
+     * Returns a member, or the primary if that replies while the member accepts no connection. Otherwise each member of a lost data
+     * centre would cost a connection timeout.
+     */
+    private String avoidSilent(String member, Operation operation) {
+        CompletableFuture<?> attempt = hosts.size() == 1 ? null : client.connectIfNeeded(member);
+        if (attempt == null) {
+            return member;
+        }
+        CompletableFuture<Boolean> ended = attempt.handle((_, _) -> true);
+        if (!operation.waitFor(
+                ended, Math.min(SLOW_CONNECTION.toNanos(), operation.deadline().nanosLeft()))) {
+            Optional<String> found = startProbe(operation.deadline().clock()).awaitPrimary(ended, operation);
+            if (found.isPresent()) {
+                return found.get();
+            }
+        }
+        operation.checkAlive();
+        if (attempt.isCompletedExceptionally() && attempt.exceptionNow() instanceof CommandException failure) {
+            throw failure;
+        }
+        return member;
     }
 
     /** Whether a server with another key or role has taken a member's address. It has not run the command. */
@@ -356,9 +384,9 @@ public final class ReplicaSetClient {
      * @param minTime the cluster time that a secondary must have applied
      */
     public Optional<MemberReply> tryAnyMember(RawDocument command, long minTime, Operation operation) {
-        String member = primaryFirst().getFirst();
         try {
             if (!withoutPrimary) {
+                String member = avoidSilent(primaryFirst().getFirst(), operation);
                 return Optional.of(new MemberReply(member, true, client.run(member, "admin", command, operation)));
             }
         } catch (CommandException error) {

@@ -81,6 +81,22 @@ final class TopologyProbe {
         return replied();
     }
 
+    /** Returns the primary as soon as it replies. The wait also ends once {@code unless} completes, or all expected members have replied. */
+    Optional<String> awaitPrimary(CompletableFuture<?> unless, Operation operation) {
+        CompletableFuture<String> primary = new CompletableFuture<>();
+        for (CompletableFuture<Optional<MemberState>> member : members) {
+            var _ = member.thenAccept(
+                    state -> state.filter(MemberState::primary).ifPresent(found -> primary.complete(found.host())));
+        }
+        var _ = operation.waitFor(
+                CompletableFuture.anyOf(primary, unless, expectedReplies),
+                operation.deadline().nanosLeft() / 2);
+        return replied().members().stream()
+                .filter(MemberState::primary)
+                .map(MemberState::host)
+                .findFirst();
+    }
+
     private ReplicaSetTopology replied() {
         return new ReplicaSetTopology(
                 members.stream()

@@ -10,6 +10,7 @@ import com.mongodb.client.MongoCollection;
 import io.ostraka.acceptance.support.Admin;
 import io.ostraka.acceptance.support.Awaiting;
 import io.ostraka.core.file.PrivateFiles;
+import io.ostraka.core.operation.Async;
 import io.ostraka.core.operation.Deadline;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.time.Clock;
@@ -84,20 +85,21 @@ class HostRecoveryTest {
         insert(2, "last");
         hosts.stop(1);
 
-        Result plan = recover(2);
-        assertSucceeds(plan, "--lost dc1");
-        assertThat(plan.out().lines().filter(line -> line.endsWith(" none"))).hasSize(3);
-        assertRefused(recover(2, "--lost", hosts.address(0)), "No reply came from dc1");
-
         List<ServerSocket> silent = new ArrayList<>();
         try {
             listenSilently(silent, 0, 1);
+            Result plan = recover(2);
+            assertSucceeds(plan, "--lost dc1");
+            assertThat(plan.out().lines().filter(line -> line.endsWith(" none")))
+                    .hasSize(3);
+            assertRefused(recover(2, "--lost", hosts.address(0)), "No reply came from dc1");
+
             long start = System.nanoTime();
-            assertSucceeds(
-                    recover(2, "--lost", "dc1"), "Recovered config, shard0, shard1.", "No acknowledged write was lost");
-            insert(3, "after");
-            System.out.println("TOOK " + Duration.ofNanos(System.nanoTime() - start));
-            assertThat(Duration.ofNanos(System.nanoTime() - start)).isLessThan(Duration.ofSeconds(15));
+            CompletableFuture<Result> recovery = Async.supply("recover", () -> recover(2, "--lost", "dc1"));
+            insert(2, "after");
+            Duration outage = Duration.ofNanos(System.nanoTime() - start);
+            assertSucceeds(recovery.join(), "Recovered config, shard0, shard1.", "No acknowledged write was lost");
+            assertThat(outage).isLessThan(Duration.ofSeconds(15));
         } finally {
             for (ServerSocket socket : silent) {
                 socket.close();
