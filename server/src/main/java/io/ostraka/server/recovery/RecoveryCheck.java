@@ -74,7 +74,8 @@ public final class RecoveryCheck {
             } else if (copy.is(MemberCopy.Condition.DETACHED)) {
                 unchecked.add("Replica set " + set.name()
                         + ": it is detached from the cluster. See docs/runbooks/rejoin.md.");
-            } else if (copy.lastRecovery() instanceof RecoveryRecord last && concerns(last, copy, lost)) {
+            } else if (copy.lastRecovery() != null && concerns(copy.lastRecovery(), copy, lost)) {
+                RecoveryRecord last = copy.lastRecovery();
                 records.put(set, last);
                 recovered.add(new Recovered(set.name(), last.keptThrough(), last.mayHaveLostWrites()));
             }
@@ -96,7 +97,8 @@ public final class RecoveryCheck {
     }
 
     private boolean mayHaveLostWrites(Survey.ReplicaSet set) {
-        return records.get(set) instanceof RecoveryRecord recovery && recovery.mayHaveLostWrites();
+        RecoveryRecord recovery = records.get(set);
+        return recovery != null && recovery.mayHaveLostWrites();
     }
 
     private void attempt(String subject, Runnable check) {
@@ -113,7 +115,8 @@ public final class RecoveryCheck {
         Set<String> compared = new HashSet<>();
         Set<RecoveryRecord.Mismatch> mismatches = new LinkedHashSet<>();
         for (RecoveryRecord recovery : records.values()) {
-            if (recovery.inspection() instanceof RecoveryRecord.Inspection inspection) {
+            RecoveryRecord.Inspection inspection = recovery.inspection();
+            if (inspection != null) {
                 compared.addAll(inspection.compared());
                 mismatches.addAll(inspection.mismatches());
             }
@@ -142,8 +145,8 @@ public final class RecoveryCheck {
         long after = Long.MAX_VALUE;
         long through = 0;
         for (Map.Entry<Survey.ReplicaSet, RecoveryRecord> entry : records.entrySet()) {
-            if (entry.getKey().shard() instanceof String shard
-                    && entry.getValue().mayHaveLostWrites()) {
+            String shard = entry.getKey().shard();
+            if (shard != null && entry.getValue().mayHaveLostWrites()) {
                 RecentCommits.Period period = TornTransactions.periodOf(entry.getValue());
                 periods.put(shard, period);
                 if (entry.getValue().inspection() == null) {
@@ -161,7 +164,8 @@ public final class RecoveryCheck {
         Map<String, List<RecentCommits.Commit>> commits = new HashMap<>();
         for (Survey.ReplicaSet set : survey.sets()) {
             String primary = survey.primaryOf(set).orElse(null);
-            if (set.shard() instanceof String shard && primary != null) {
+            String shard = set.shard();
+            if (shard != null && primary != null) {
                 String subject = "The transactions of " + shard;
                 attempt(subject, () -> {
                     RecentCommits reply = Records.decode(

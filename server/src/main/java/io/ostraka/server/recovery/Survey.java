@@ -59,8 +59,8 @@ record Survey(
     /** Returns the voters of a member's group that did not reply as part of it. */
     List<String> absentVoters(MemberCopy member) {
         List<String> absent = new ArrayList<>(member.voters());
-        absent.removeIf(voter ->
-                copies.get(voter) instanceof MemberCopy other && other.group().equals(member.group()));
+        absent.removeIf(
+                voter -> copies.containsKey(voter) && copies.get(voter).group().equals(member.group()));
         return absent;
     }
 
@@ -130,7 +130,7 @@ record Survey(
 
     private List<String> hostsIn(String locality) {
         return localities.keySet().stream()
-                .filter(host -> localities.get(host).equals(locality))
+                .filter(host -> locality.equals(localities.get(host)))
                 .toList();
     }
 }

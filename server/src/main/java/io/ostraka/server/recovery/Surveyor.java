@@ -88,7 +88,8 @@ final class Surveyor {
             if (shard.set().equals(catalog.copy().set())) {
                 configShard = shard.name();
             } else {
-                sets.add(new Survey.ReplicaSet(shard.set(), false, shard.name(), shard.members()));
+                sets.add(new Survey.ReplicaSet(
+                        /* name= */ shard.set(), false, /* shard= */ shard.name(), shard.members()));
             }
         }
         sets.sort(Comparator.comparing(Survey.ReplicaSet::name));

@@ -22,8 +22,8 @@ final class TornTransactions {
 
     /** Returns the commit times of which a recovered shard may lack its part. It asks for those that it had prepared. */
     static RecentCommits.Period periodOf(RecoveryRecord recovery) {
-        long oldestPrepare =
-                recovery.inspection() instanceof RecoveryRecord.Inspection found ? found.oldestPrepare() : 0;
+        RecoveryRecord.Inspection inspection = recovery.inspection();
+        long oldestPrepare = inspection == null ? 0 : inspection.oldestPrepare();
         long after = oldestPrepare == 0 ? recovery.keptThrough() : oldestPrepare - 1;
         long resumed = new BsonTimestamp((int) (recovery.resumedAt() / 1_000), 0).getValue();
         return new RecentCommits.Period(after, Math.max(resumed, recovery.keptThrough()) + (1L << Integer.SIZE));
