@@ -3,8 +3,6 @@ package io.ostraka.sharding;
 import io.ostraka.command.admin.RefreshCounters;
 import io.ostraka.command.dispatch.Command;
 import io.ostraka.core.bson.RawBuilder;
-import io.ostraka.core.error.CommandException;
-import io.ostraka.core.error.ErrorCode;
 import io.ostraka.core.operation.Operation;
 import io.ostraka.core.operation.Operations;
 import io.ostraka.core.placement.Namespace;
@@ -15,6 +13,7 @@ import io.ostraka.node.command.statistics.CollectionStats;
 import io.ostraka.node.command.support.StateGate;
 import io.ostraka.node.member.Member;
 import io.ostraka.node.view.Snapshot;
+import io.ostraka.replicaset.RecoveryRecord;
 import io.ostraka.sharding.mover.CopyJobs;
 import io.ostraka.sharding.mover.CopyPeers;
 import io.ostraka.sharding.mover.CopySource;
@@ -148,6 +147,9 @@ public final class ShardServer implements AutoCloseable {
                 term);
         deleter.delayBatchesBy(member.parameters()::rangeDeleterDelayMillis);
         deleter.shortenHistoryTo(member.history()::expendableBefore);
+        deleter.postpone(task -> RecoveryRecord.of(member.set())
+                .filter(recovery -> recovery.retainsOrphansOf(task.startTime(), clock.wallMillis()))
+                .isPresent());
         deleter.limitBatchesTo(member.parameters()::rangeDeleterBatchSize);
         CopyJobs jobs = new CopyJobs(term, clock, MoveLimits.DEFAULT, member.background(), parts.counters());
         CopyPeers peers = new CopyPeers(jobs, client, config);
@@ -326,21 +328,13 @@ public final class ShardServer implements AutoCloseable {
         }
     }
 
-    /**
-     * Throws IllegalOperation if this member has missed a placement change. Config servers that have lost their majority too
-     * make the comparison when they are recovered.
-     */
+    /** Throws IllegalOperation if this member has missed a placement change, and another error if the config servers do not reply. */
     public void checkOwnership(Operation operation) {
         identity().ifPresent(mine -> {
             try (Snapshot snapshot = member.snapshot()) {
                 var _ = config.ask(
                         new CheckOwnershipRequest(mine.shard(), ShardStateCommands.ownedRanges(snapshot)).toBson(),
                         operation);
-            } catch (CommandException e) {
-                operation.checkAlive();
-                if (e.code() == ErrorCode.ILLEGAL_OPERATION) {
-                    throw e;
-                }
             }
         });
     }
