@@ -27,7 +27,7 @@ import org.jspecify.annotations.NullMarked;
  * Finds out for {@code clusterOverview} whether all hosts have this router's keys. Single use.
  *
  * <p>A fingerprint would let its reader test guesses of a key. So the router sends salted proofs to the other hosts, as in a
- * handshake, and every reply holds only a count and a flag.
+ * handshake, and every reply holds only a count and flags.
  */
 @NullMarked
 public final class HostKeys {
@@ -39,6 +39,7 @@ public final class HostKeys {
     private static final String SALT = "salt";
     private static final String KEYS = "keys";
     private static final String SAME = "sameKeys";
+    private static final String OUTDATED = "outdated";
 
     private record Request(Optional<BsonValue> salt, List<BsonValue> proofs) {
         static Request parse(Fields fields) {
@@ -75,7 +76,11 @@ public final class HostKeys {
                     boolean same = request.salt().orElse(null) instanceof BsonBinary salt
                             && key.hasSameKeys(salt, request.proofs());
                     return new BsonDocument(KEYS, new BsonInt32(key.keyCount()))
-                            .append(SAME, BsonBoolean.valueOf(same));
+                            .append(SAME, BsonBoolean.valueOf(same))
+                            .append(
+                                    OUTDATED,
+                                    BsonBoolean.valueOf(
+                                            key.ring().reloadFailure().isPresent()));
                 });
     }
 
@@ -99,9 +104,13 @@ public final class HostKeys {
                     unknown.add(host);
                 }
             } else if (number(reply, KEYS) > 0) {
-                router.append(KEYS, (int) number(reply, KEYS)).append(SAME, flag(reply, SAME));
+                router.append(KEYS, (int) number(reply, KEYS));
                 if (!flag(reply, SAME)) {
+                    router.append(SAME, false);
                     different.add(host);
+                } else if (!flag(reply, OUTDATED)) {
+                    // Hosts that have all rejected their files agree too, but on the keys that were to be replaced.
+                    router.append(SAME, true);
                 }
             }
         }

@@ -58,6 +58,9 @@ class HostStatusTest {
         SecuritySettings security = start(0, OLD);
         init(security, List.of(layout.address(1), layout.address(2)));
 
+        PrivateFiles.write(keyFile(0), NEW);
+        assertThat(statusWithKey(OLD).out()).contains("keyFileNotLoaded").doesNotContain("Every host");
+
         PrivateFiles.write(keyFile(0), BOTH);
         Awaiting.await(() -> security.key().orElseThrow().keyCount() == 2);
 
