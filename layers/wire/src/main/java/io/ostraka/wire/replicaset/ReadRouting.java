@@ -32,6 +32,10 @@ public final class ReadRouting {
         locality = name;
     }
 
+    boolean hasLocality() {
+        return !locality.isEmpty();
+    }
+
     boolean isLocal(BsonDocument tags) {
         return tags.get(LOCALITY_TAG) instanceof BsonString tag
                 && !tag.getValue().isEmpty()

@@ -323,7 +323,7 @@ public final class ReplicaSetClient {
             ReplicaSetTopology known = topology(
                     hedge,
                     nearOnly
-                            ? running -> running.awaitNear(preference, routing.latencyWindowMillis(), operation)
+                            ? running -> running.awaitNear(preference, routing, operation)
                             : running -> running.await(operation),
                     operation);
             List<String> candidates = known.candidates(preference, routing, rotation.getAndIncrement());

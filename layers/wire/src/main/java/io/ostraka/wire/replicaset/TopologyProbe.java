@@ -10,12 +10,16 @@ import java.util.Set;
 import java.util.concurrent.CompletableFuture;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.TimeUnit;
+import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.jspecify.annotations.NullMarked;
 
 /** Probes all members in parallel, independently of the deadlines of the operations that wait for it. Thread-safe. */
 @NullMarked
 final class TopologyProbe {
+    /** How long after the start of a probe a router's own locality may reply, and still be preferred by {@code nearest}. */
+    private static final long LOCAL_GRACE_MILLIS = 250;
+
     private final Clock clock;
     private final long startedNanos;
     private final List<CompletableFuture<Optional<MemberState>>> members;
@@ -64,21 +68,37 @@ final class TopologyProbe {
     }
 
     /** Like {@link #await}, but does not wait for members that are too distant to be chosen for a read. */
-    ReplicaSetTopology awaitNear(ReadPreference read, long windowMillis, Operation operation) {
-        CompletableFuture<MemberState> nearest = new CompletableFuture<>();
-        for (CompletableFuture<Optional<MemberState>> member : members) {
-            var _ = member.thenAccept(state -> state.filter(read::isFirstChoice).ifPresent(nearest::complete));
-        }
+    ReplicaSetTopology awaitNear(ReadPreference read, ReadRouting routing, Operation operation) {
+        CompletableFuture<MemberState> nearest = firstReply(read::isFirstChoice);
         long start = clock.nanos();
         long limit = operation.deadline().nanosLeft() / 2;
         var _ = operation.waitFor(CompletableFuture.anyOf(nearest, expectedReplies), limit);
-        if (nearest.isDone()) {
-            long windowEnd =
-                    startedNanos + TimeUnit.MILLISECONDS.toNanos(nearest.join().pingMillis() + windowMillis);
-            long left = Math.min(limit, windowEnd - start) - (clock.nanos() - start);
-            var _ = operation.waitFor(expectedReplies, Math.max(0, left));
+        if (!nearest.isDone()) {
+            return replied();
+        }
+        long windowMillis = nearest.join().pingMillis() + routing.latencyWindowMillis();
+        var _ = operation.waitFor(expectedReplies, nanosUntil(windowMillis, start, limit));
+        if (read.mode() == ReadPreference.Mode.NEAREST && routing.hasLocality()) {
+            CompletableFuture<MemberState> local =
+                    firstReply(member -> read.isFirstChoice(member) && routing.isLocal(member.tags()));
+            var _ = operation.waitFor(
+                    CompletableFuture.anyOf(local, expectedReplies), nanosUntil(LOCAL_GRACE_MILLIS, start, limit));
         }
         return replied();
+    }
+
+    private CompletableFuture<MemberState> firstReply(Predicate<MemberState> wanted) {
+        CompletableFuture<MemberState> first = new CompletableFuture<>();
+        for (CompletableFuture<Optional<MemberState>> member : members) {
+            var _ = member.thenAccept(state -> state.filter(wanted).ifPresent(first::complete));
+        }
+        return first;
+    }
+
+    /** Returns the time until the probe has this age, within a limit that counts from {@code waitStart}. */
+    private long nanosUntil(long ageMillis, long waitStart, long limit) {
+        long end = startedNanos + TimeUnit.MILLISECONDS.toNanos(ageMillis);
+        return Math.max(0, Math.min(limit, end - waitStart) - (clock.nanos() - waitStart));
     }
 
     private ReplicaSetTopology replied() {

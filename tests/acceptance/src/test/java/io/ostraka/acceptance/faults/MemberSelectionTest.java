@@ -157,6 +157,34 @@ class MemberSelectionTest {
     }
 
     @Test
+    void theFirstNearestReadWaitsForTheRoutersLocality() throws IOException {
+        run(members.getLast(), "{fsyncUnlock: 1}");
+        BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");
+        BsonValue local = members.getLast().run("{hello: 1}").get("me");
+        for (BsonValue member : config.getArray("members")) {
+            if (member.asDocument().get("host").equals(local)) {
+                member.asDocument().put("tags", BsonDocument.parse("{locality: 'dc2'}"));
+            }
+        }
+        reconfigure(config);
+        Awaiting.await(() -> members.getLast().run("{hello: 1}").toJson().contains("dc2"));
+        run(members.getLast(), "{fsync: 1, lock: true}");
+        run(router, "{insert: 'unseen', documents: [{}]}");
+        delay(members.getLast(), "hello", 120);
+        // Only a new router has no earlier probe. A busy machine can make one miss the local reply.
+        boolean readLocally = false;
+        for (int attempt = 0; attempt < 5 && !readLocally; attempt++) {
+            try (Server fresh = new Server("mongodb://" + cluster.startRouterIn("dc2"), "d")) {
+                readLocally = fresh.run("{count: 'unseen', $readPreference: {mode: 'nearest'}}")
+                                .getNumber("n")
+                                .intValue()
+                        == 0;
+            }
+        }
+        assertThat(readLocally).isTrue();
+    }
+
+    @Test
     void tagsDoNotApplyToTheConfigServers() {
         run(members.getLast(), "{fsyncUnlock: 1}");
         BsonDocument config = members.getFirst().run("{replSetGetConfig: 1}").getDocument("config");

@@ -49,6 +49,13 @@ public final class ClusterByHand implements AutoCloseable {
         var _ = startRouter();
     }
 
+    /** Starts a router that prefers a locality, as that of a host does, and returns its address. */
+    public String startRouterIn(String locality) {
+        String address = startRouter();
+        routers.getLast().router().useLocality(locality);
+        return address;
+    }
+
     /** Starts another router and returns its address. */
     public String startRouter() {
         routers.add(RouterProcess.start(
