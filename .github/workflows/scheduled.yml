@@ -34,6 +34,7 @@ jobs:
           - part: 10
           - part: 11
           - part: 12
+          - part: 13
           - name: Reference suite
             suite: reference
             minutes: 180

@@ -110,6 +110,11 @@ public final class Bank implements Workload {
         }
     }
 
+    /** Returns the number of committed transfers so far. */
+    public long transfers() {
+        return transfers.get();
+    }
+
     @Override
     public boolean isEnough() {
         return transfers.get() > LEAST && audits.get() > LEAST;

@@ -12,7 +12,7 @@ import java.util.ArrayList;
 import java.util.List;
 import java.util.Map;
 import java.util.Random;
-import java.util.TreeMap;
+import java.util.concurrent.ConcurrentSkipListMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import java.util.function.BooleanSupplier;
 import java.util.stream.IntStream;
@@ -24,8 +24,8 @@ public final class Chunks implements Changes {
 
     private final List<String> namespaces;
     private final Random random;
-    private final Map<String, Integer> done = new TreeMap<>();
-    private final Map<String, Integer> refused = new TreeMap<>();
+    private final Map<String, Integer> done = new ConcurrentSkipListMap<>();
+    private final Map<String, Integer> refused = new ConcurrentSkipListMap<>();
 
     /** Read by others too. */
     private final AtomicInteger moves = new AtomicInteger();
