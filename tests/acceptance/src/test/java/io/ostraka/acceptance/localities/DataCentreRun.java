@@ -174,6 +174,7 @@ final class DataCentreRun {
     }
 
     private void bothSidesRecovered() {
+        List<Path> keptByMoves = centres.keptCopies(allSites);
         cut(2);
         awaitPlan(1, 2, " none");
         assertRecoversWithoutLoss(1, 2);
@@ -189,9 +190,9 @@ final class DataCentreRun {
             Awaiting.await(PATIENCE, () -> problems(site).contains("historiesDiverged"));
         }
         assertNoWrites();
-        for (String address : centres.addresses(allSites)) {
-            assertThat(centres.data(address).resolve("kept")).doesNotExist();
-        }
+        assertThat(centres.keptCopies(allSites))
+                .as("members that were set aside")
+                .isSubsetOf(keptByMoves);
 
         // The operator chooses the earlier recovery, so the result cannot follow from the times of the two.
         kill(2);
@@ -203,9 +204,9 @@ final class DataCentreRun {
                     .isZero();
         }
         assertThat(problems(2)).contains("keptData");
-        for (String address : centres.addresses(2)) {
-            assertThat(centres.data(address).resolve("kept")).isNotEmptyDirectory();
-        }
+        assertThat(centres.keptCopies(2))
+                .filteredOn(copy -> !keptByMoves.contains(copy))
+                .hasSize(centres.addresses(2).size() * REPLICA_SETS);
     }
 
     private void cut(int site) {

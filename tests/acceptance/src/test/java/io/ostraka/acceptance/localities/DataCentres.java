@@ -9,13 +9,16 @@ import io.ostraka.acceptance.support.ChildProcess;
 import io.ostraka.core.file.PrivateFiles;
 import java.io.IOException;
 import java.io.UncheckedIOException;
+import java.nio.file.Files;
 import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.StringJoiner;
+import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 
 /** Processes of {@code ostraka start} in the sites of a {@link Network}. Site 1 is the locality {@code dc1}. Not thread-safe. */
@@ -85,7 +88,7 @@ final class DataCentres {
                     ChildProcess.classPath(),
                     MAIN,
                     "start",
-                    "--data=" + data(address),
+                    "--data=" + directory.resolve(address),
                     "--bind_ip=" + address,
                     "--advertise=" + address,
                     "--join=" + join,
@@ -102,8 +105,26 @@ final class DataCentres {
         }
     }
 
-    Path data(String address) {
-        return directory.resolve(address);
+    /** Returns the directories of the members that the hosts of these sites have set aside. */
+    List<Path> keptCopies(int... sites) {
+        List<Path> copies = new ArrayList<>();
+        for (String address : addresses(sites)) {
+            for (Path replicaSet : children(directory.resolve(address).resolve("kept"))) {
+                copies.addAll(children(replicaSet));
+            }
+        }
+        return copies;
+    }
+
+    private static List<Path> children(Path parent) {
+        if (!Files.isDirectory(parent)) {
+            return List.of();
+        }
+        try (Stream<Path> found = Files.list(parent)) {
+            return found.filter(Files::isDirectory).toList();
+        } catch (IOException e) {
+            throw new UncheckedIOException(e);
+        }
     }
 
     /** Stops a site as a power failure does, except that its page cache survives. */
@@ -126,8 +147,13 @@ final class DataCentres {
         words.addAll(List.of(options));
         Result result = network.start(site, words).await();
         System.out.printf(
+                Locale.ROOT,
                 "dc%d$ ostraka %s %s%n%sExit code %d%n",
-                site, command, String.join(" ", options), result.output(), result.exitCode());
+                site,
+                command,
+                String.join(" ", options),
+                result.output(),
+                result.exitCode());
         return result;
     }
 

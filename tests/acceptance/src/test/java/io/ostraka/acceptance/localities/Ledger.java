@@ -13,6 +13,7 @@ import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
 import java.util.List;
+import java.util.Locale;
 import java.util.Queue;
 import java.util.Random;
 import java.util.Set;
@@ -150,7 +151,13 @@ final class Ledger implements Workload {
 
     @Override
     public String summary() {
-        return "%d inserts acknowledged, %d failed, %d lost of %d that could be; %d events"
-                .formatted(acknowledged.size(), insertErrors.size(), lost, mayBeLost.size(), streamed.size());
+        return String.format(
+                Locale.ROOT,
+                "%d inserts acknowledged, %d failed, %d lost of %d that could be; %d events",
+                acknowledged.size(),
+                insertErrors.size(),
+                lost,
+                mayBeLost.size(),
+                streamed.size());
     }
 }

@@ -6,6 +6,7 @@ import java.nio.file.Path;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import java.util.concurrent.BlockingQueue;
 import java.util.concurrent.ConcurrentHashMap;
@@ -26,7 +27,7 @@ final class Network {
     private static final int ADDRESSES_PER_SITE = 10;
     private static final int IPV4_HEADER_BYTES = 20;
 
-    private record Packet(int to, byte[] bytes, long dueNanos) {}
+    private record Packet(Runnable delivery, long dueNanos) {}
 
     private final String prefix;
     private final Path directory;
@@ -43,12 +44,12 @@ final class Network {
             String name = "site" + site;
             devices.add(new TunDevice(name));
             shell(CLIENTS, "ip link set " + name + " netns " + prefix + site);
-            shell(site, """
+            shell(site, String.format(Locale.ROOT, """
                     ip link set lo up
                     ip address add %2$s/24 dev %1$s
                     ip address add %3$s/24 dev %1$s
                     ip link set %1$s mtu %4$d txqueuelen 10000 up
-                    """.formatted(name, address(site, 1), address(site, 2), TunDevice.MTU));
+                    """, name, address(site, 1), address(site, 2), TunDevice.MTU));
         }
         for (int site = 0; site < SITES; site++) {
             int from = site;
@@ -77,11 +78,11 @@ final class Network {
 
     /** Measures how long the other site takes to refuse a connection. */
     Duration roundTrip(int from, int to) {
-        String micros = shell(from, """
+        String micros = shell(from, String.format(Locale.ROOT, """
                 start=${EPOCHREALTIME/[.,]}
                 { : < /dev/tcp/%s/1; } 2> /dev/null || true
                 echo $((${EPOCHREALTIME/[.,]} - start))
-                """.formatted(address(to, 1)));
+                """, address(to, 1)));
         return Duration.ofNanos(Long.parseLong(micros) * 1_000);
     }
 
@@ -114,7 +115,8 @@ final class Network {
             if (from == CLIENTS || to == CLIENTS) {
                 devices.get(to).deliver(packet);
             } else if (!isolated.contains(from) && !isolated.contains(to)) {
-                inFlight.add(new Packet(to, packet, System.nanoTime() + ROUND_TRIP.toNanos() / 2));
+                inFlight.add(new Packet(
+                        () -> devices.get(to).deliver(packet), System.nanoTime() + ROUND_TRIP.toNanos() / 2));
             }
         }
     }
@@ -126,7 +128,7 @@ final class Network {
                 while (packet.dueNanos() - System.nanoTime() > 0) {
                     LockSupport.parkNanos(packet.dueNanos() - System.nanoTime());
                 }
-                devices.get(packet.to()).deliver(packet.bytes());
+                packet.delivery().run();
             }
         } catch (InterruptedException e) {
             Thread.currentThread().interrupt();
