@@ -101,6 +101,18 @@ final class TopologyProbe {
         return Math.max(0, Math.min(limit, end - waitStart) - (clock.nanos() - waitStart));
     }
 
+    /** Returns the primary as soon as it replies. The wait also ends once {@code unless} completes, or all expected members have replied. */
+    Optional<String> awaitPrimary(CompletableFuture<?> unless, Operation operation) {
+        CompletableFuture<MemberState> primary = firstReply(MemberState::primary);
+        var _ = operation.waitFor(
+                CompletableFuture.anyOf(primary, unless, expectedReplies),
+                operation.deadline().nanosLeft() / 2);
+        return replied().members().stream()
+                .filter(MemberState::primary)
+                .map(MemberState::host)
+                .findFirst();
+    }
+
     private ReplicaSetTopology replied() {
         return new ReplicaSetTopology(
                 members.stream()
