@@ -136,7 +136,7 @@ final class DataCentreRun {
         assertRecoveryIsRefused(1, 2);
         bringBack(2);
 
-        Set<Integer> replicated = traffic.ledger().acknowledged();
+        Ledger.Position replicated = traffic.ledger().position();
         assertThat(tryWrite(1, WriteConcern.W3, CLIENT_TIMEOUT)).isTrue();
         log("Cutting off dc2, which misses the next writes");
         network.disconnect(2);
@@ -144,7 +144,7 @@ final class DataCentreRun {
         kill(1);
         network.reconnect(2);
         awaitPlan(2, 1, "those after");
-        traffic.ledger().allowLossExcept(replicated);
+        traffic.ledger().allowLossSince(replicated);
         Result recovered = recover(2, 1);
         if (recovered.exitCode() == COPIES_DISAGREE && recovered.output().contains("changed " + Traffic.ACCOUNTS)) {
             traffic.allowTornTransfer();

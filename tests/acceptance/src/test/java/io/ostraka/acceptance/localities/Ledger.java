@@ -9,6 +9,7 @@ import com.mongodb.client.MongoCollection;
 import com.mongodb.client.model.changestream.ChangeStreamDocument;
 import io.ostraka.acceptance.histories.Paced;
 import io.ostraka.acceptance.histories.Workload;
+import io.ostraka.core.error.ErrorCode;
 import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashSet;
@@ -37,9 +38,11 @@ final class Ledger implements Workload {
     private final Set<Integer> acknowledged = ConcurrentHashMap.newKeySet();
     private final Set<Integer> mayBeLost = ConcurrentHashMap.newKeySet();
     private final Set<Integer> streamed = ConcurrentHashMap.newKeySet();
+    private final Set<Integer> replayable = ConcurrentHashMap.newKeySet();
     private final Queue<Integer> streamedTwice = new ConcurrentLinkedQueue<>();
     private final Queue<String> insertErrors = new ConcurrentLinkedQueue<>();
     private volatile BsonDocument resumeToken = new BsonDocument();
+    private volatile @Nullable BsonDocument tokenBeforeLoss;
     private volatile String lastStreamError = "none";
     private int lost;
 
@@ -90,6 +93,11 @@ final class Ledger implements Workload {
                 } while (stream.available() > 0 || goOn.getAsBoolean());
             } catch (MongoException e) {
                 lastStreamError = e.toString();
+                if (e.getCode() == ErrorCode.CHANGE_STREAM_HISTORY_LOST.number() && tokenBeforeLoss != null) {
+                    replayable.addAll(streamed);
+                    resumeToken = tokenBeforeLoss;
+                    tokenBeforeLoss = null;
+                }
             }
         }
     }
@@ -97,8 +105,7 @@ final class Ledger implements Workload {
     private void record(@Nullable ChangeStreamDocument<Document> event) {
         if (event != null) {
             int id = event.getFullDocument().getInteger("_id");
-            // The driver repeats an insert whose reply was lost, even if the insert was lost as well.
-            if (!streamed.add(id) && !mayBeLost.contains(id)) {
+            if (!streamed.add(id) && !replayable.remove(id)) {
                 streamedTwice.add(id);
             }
         }
@@ -117,11 +124,19 @@ final class Ledger implements Workload {
         return List.copyOf(insertErrors);
     }
 
-    /** Allows the loss of the inserts that were acknowledged or streamed so far, except for those in {@code safe}. */
-    void allowLossExcept(Set<Integer> safe) {
+    /** The inserts that were acknowledged at some time, and the stream's position then. */
+    record Position(Set<Integer> acknowledged, BsonDocument resumeToken) {}
+
+    Position position() {
+        return new Position(acknowledged(), resumeToken);
+    }
+
+    /** Allows the loss of the inserts from a position until now. If the stream has seen any, it fails and starts there again. */
+    void allowLossSince(Position safe) {
         mayBeLost.addAll(acknowledged);
         mayBeLost.addAll(streamed);
-        mayBeLost.removeAll(safe);
+        mayBeLost.removeAll(safe.acknowledged());
+        tokenBeforeLoss = safe.resumeToken();
     }
 
     @Override
