@@ -486,6 +486,12 @@ public final class ReplicaSet {
         group.become(raft);
     }
 
+    /** Closes the group. Nothing writes to its directory afterwards. */
+    public void close() {
+        superseded.close();
+        group.close();
+    }
+
     void leaveGroup() {
         ReplicaGroup left = group.current();
         group.become(new NoGroup());

@@ -36,6 +36,7 @@ public final class SupersededGroups {
     private final AtomicBoolean stopping = new AtomicBoolean();
 
     private volatile boolean superseded;
+    private boolean closed;
 
     SupersededGroups(ReplicaSet set) {
         this.set = set;
@@ -95,7 +96,8 @@ public final class SupersededGroups {
 
     /** Leaves a group for good, if this member is still in it. */
     synchronized void stop(UUID group) {
-        if (set.raft().filter(raft -> raft.incarnation().equals(group)).isPresent()) {
+        if (!closed
+                && set.raft().filter(raft -> raft.incarnation().equals(group)).isPresent()) {
             superseded = true;
             set.leaveGroup();
             LogEvent.log(
@@ -108,6 +110,11 @@ public final class SupersededGroups {
                 throw new UncheckedIOException(e);
             }
         }
+    }
+
+    /** Waits for a running {@link #stop}, and prevents later ones. A host may then put another member in the directory. */
+    synchronized void close() {
+        closed = true;
     }
 
     /** Prepares a survivor for the new group, whose checkpoint will replace its data. The marker stays until it has joined. */

@@ -8,6 +8,7 @@ import static io.ostraka.sync.client.Bsons.text;
 
 import io.ostraka.core.bson.Records;
 import java.util.ArrayList;
+import java.util.Comparator;
 import java.util.HashMap;
 import java.util.List;
 import java.util.Map;
@@ -25,6 +26,8 @@ public record ClusterStatus(
         List<ReplicaSet> replicaSets,
         List<Move> moves,
         List<Problem> problems) {
+    private static final String DIVERGED = "historiesDiverged";
+
     private static final String DOWN = "DOWN";
 
     /**
@@ -157,7 +160,10 @@ public record ClusterStatus(
                 .filter(ReplicaSet::lostMajority)
                 .map(ReplicaSet::name)
                 .toList();
-        if (!lost.isEmpty()) {
+        // Members that have stopped because their copies diverged look down, but starting them is no remedy.
+        boolean diverged = documents(overview, "problems").stream()
+                .anyMatch(found -> text(found, "code").equals(DIVERGED));
+        if (!lost.isEmpty() && !diverged) {
             problems.add(new Problem(
                     "lostMajority",
                     "No majority of " + String.join(", ", lost) + " is reachable",
@@ -168,6 +174,7 @@ public record ClusterStatus(
             problems.add(new Problem(
                     text(found, "code"), text(found, "title"), text(found, "detail"), text(found, "command")));
         }
+        problems.sort(Comparator.comparing(problem -> !problem.code().equals(DIVERGED)));
         // Only listHosts finds some of the problems, so a cluster is not healthy without its reply.
         if (problems.isEmpty()
                 && !documents(overview, "hosts").isEmpty()

@@ -114,4 +114,14 @@ class ClusterStatusTest {
         assertThat(status.replicaSets()).extracting(ReplicaSet::lostMajority).containsExactly(false, true);
         assertThat(StatusText.of(status)).contains("SECONDARY (no vote)");
     }
+
+    @Test
+    void divergedCopiesComeFirstAndAreNoLostMajority() {
+        ClusterStatus status = with("""
+                {configServers: [{host: 'a:2', state: 'DOWN'}],
+                 problems: [{code: 'memberDown'}, {code: 'historiesDiverged'}]}""");
+        assertThat(status.problems())
+                .extracting(ClusterStatus.Problem::code)
+                .containsExactly("historiesDiverged", "memberDown");
+    }
 }

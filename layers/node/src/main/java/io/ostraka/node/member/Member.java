@@ -196,7 +196,7 @@ public final class Member implements AutoCloseable {
                 settings.ids(),
                 settings.replication(),
                 settings.opening()));
-        opened.add(() -> set.group().close());
+        opened.add(set::close);
 
         WriteAdmission admission =
                 new WriteAdmission(disk, () -> machine.state().preparedBytes(), settings.clock());
@@ -778,7 +778,7 @@ public final class Member implements AutoCloseable {
                 () -> settings.resources().pendingWrites().unregister(engine),
                 tasks::end,
                 engine.files()::unfreeze,
-                () -> set.group().close(),
+                set::close,
                 machine.progress()::close,
                 primaryServices::close,
                 machine::close,

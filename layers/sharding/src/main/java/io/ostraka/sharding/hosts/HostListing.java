@@ -124,7 +124,23 @@ public final class HostListing {
                             + ". The loss of any of these localities stops replica sets. Too few running hosts have room for members in "
                             + (outsidePreferred ? preferred : "the locality of the config servers") + ".",
                     ADD_HOST + " --locality NAME");
+        } else if (settled && placement.voters() == 4 && majorities.size() == 1 && spansLocalities()) {
+            problem(
+                    "unevenVoters",
+                    "One locality holds a majority, although there are to be four voters",
+                    "The majorities by locality are " + majorities
+                            + ", so its loss can lose writes. The other localities need two running hosts with room.",
+                    ADD_HOST + " --locality NAME");
         }
+    }
+
+    private boolean spansLocalities() {
+        return state.hosts().stream()
+                        .filter(host -> !host.isRemoved() && host.isVoting())
+                        .map(host -> host.row().locality())
+                        .distinct()
+                        .count()
+                > 1;
     }
 
     /** Returns the hosts that may take over a host's member of a replica set. */

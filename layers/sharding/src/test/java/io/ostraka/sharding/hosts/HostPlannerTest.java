@@ -586,6 +586,15 @@ class HostPlannerTest {
     }
 
     @Test
+    void fourVotersThatCannotBeSplitEvenlyAreAProblem() {
+        startIn("aaab");
+        place(4, "");
+        assertThat(cluster.problems()).containsExactly("unevenVoters");
+        startIn("b");
+        assertThat(cluster.problems()).isEmpty();
+    }
+
+    @Test
     void hostsWithoutLocalitiesReportNoOutcome() {
         cluster.start(3);
         assertThat(outcomes()).isEmpty();
