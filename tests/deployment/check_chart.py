@@ -1,6 +1,7 @@
 """A secured cluster from the Helm chart is restarted, resized and backed up under checked writes, with slow DNS."""
 
 import ssl
+import sys
 import time
 from concurrent.futures import ThreadPoolExecutor
 from pathlib import Path
@@ -33,11 +34,14 @@ from release import (
 from support import PASSWORD, fill, shards, wait_for
 
 
-def install_and_reject():
+def install_release():
     backup = ARCHIVE | {"schedule": "0 0 29 2 *", "to": "s3://backups/db"}
     install({"loadBalancer": {"enabled": True}, "localityFromNode": True, "networkPolicy": {"enabled": True}, "backup": backup})
     other_branches = "monitoring.serviceMonitor=true,monitoring.alerts=true,monitoring.dashboard=true,antiAffinity.required=false"
     helm("lint", "--strict", CHART, "--values=values.json", "--set", other_branches + ",sidecars[0].name=a,extraVolumes[0].name=b")
+
+
+def reject_changes():
     assert_fails("schema", upgrade, "replicas=2")
     for setting, reason in (("replicas=1", "below 3"), ("tlsSecret=", "cannot change")):
         assert_fails("db-prepare", upgrade, setting)
@@ -54,10 +58,12 @@ def roll():
     assert {name: host["locality"] for name, host in listed_hosts(client).items()} == {f"db-{i}": f"zone{i}" for i in range(3)}
     kubectl("delete", "statefulset", "--cascade=orphan", "db")
     writer.slowest = 0
+    node.network.dns_delay = 30
     upgrade("image.tag=next,storage=200Gi")
     log(f"The slowest write took {writer.slowest:.1f} s")
     # This limit catches a lost majority, which would wait for DNS.
     assert writer.slowest < node.network.dns_delay / 2
+    node.network.dns_delay = 0
     assert_restarted(2, 1, 0)
     prometheus.assert_none_fired()
 
@@ -166,21 +172,14 @@ def back_up():
 
 
 node = start_kubernetes()
-install_and_reject()
+install_release()
 client = connect(0, 1, 2)
 writer = Writer(fill(client))
 prometheus = Prometheus(node)
-node.network.dns_delay = 30
-roll()
-node.network.dns_delay = 0
-roll_while_one_is_down()
-survive_bad_rollout()
-lose_volume()
-outlive_certificates()
-rotate_key()
-grow()
-shrink()
-grow()  # The host returns on its retained volume.
-read_through_balancer()
-back_up()
+# The second growth returns a host on its retained volume. Arguments select steps by name.
+steps = [reject_changes, roll, roll_while_one_is_down, survive_bad_rollout, lose_volume, outlive_certificates, rotate_key]
+for step in [*steps, grow, shrink, grow, read_through_balancer, back_up]:
+    if step.__name__ in sys.argv[1:] or not sys.argv[1:]:
+        log("Step:", step.__name__)
+        step()
 writer.check()

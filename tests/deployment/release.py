@@ -149,11 +149,9 @@ def last_log(job):
 
 
 def all_ready():
-    return all(
-        condition["status"] == "True"
-        for pod in api(f"{CORE}/pods?labelSelector=app.kubernetes.io/name=ostraka")["items"]
-        for condition in pod["status"].get("conditions", [{"status": "False"}])
-    )
+    pods = api(f"{CORE}/pods?labelSelector=app.kubernetes.io/name=ostraka")["items"]
+    ready = [pod for pod in pods if {"type": "Ready", "status": "True"}.items() <= pod["status"].get("conditions", [{}])[0].items()]
+    return len(ready) == api("apis/apps/v1/namespaces/default/statefulsets/db")["spec"]["replicas"]
 
 
 def forward(port, server):
