@@ -70,9 +70,14 @@ final class HostOutages {
                 continue;
             }
             List<String> stopped = new ArrayList<>();
-            Set<String> lostHosts = new TreeSet<>();
+            Set<String> lostHosts = new TreeSet<>(); // Only those that could restore a majority.
             for (String member : set.down()) {
-                hostOf(member).filter(lost::contains).ifPresentOrElse(lostHosts::add, () -> stopped.add(member));
+                String host = hostOf(member).filter(lost::contains).orElse(null);
+                if (host == null) {
+                    stopped.add(member);
+                } else if (set.votes(member)) {
+                    lostHosts.add(host);
+                }
             }
             if (!stopped.isEmpty()) {
                 problems.add(problem(

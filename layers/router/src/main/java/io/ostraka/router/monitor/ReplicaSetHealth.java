@@ -137,10 +137,17 @@ record ReplicaSetHealth(ShardId shard, Optional<String> primary, List<Document> 
                 .toList();
     }
 
+    boolean votes(String address) {
+        return members.stream().anyMatch(member -> address.equals(member.getString("host")) && votes(member));
+    }
+
+    private static boolean votes(Document member) {
+        return member.get("votes", 1) > 0;
+    }
+
     /** Whether most voters would run if so many of those that are down were started. */
     boolean hasMajorityWith(long started) {
-        List<Document> voters =
-                members.stream().filter(member -> member.get("votes", 1) > 0).toList();
+        List<Document> voters = members.stream().filter(ReplicaSetHealth::votes).toList();
         long running =
                 voters.stream().filter(member -> !member.containsKey("error")).count();
         return 2 * (running + started) > voters.size();

@@ -55,6 +55,19 @@ class HostOutagesTest {
     }
 
     @Test
+    void aLostHostWithoutAVoteCannotRestoreAMajority() {
+        ReplicaSetHealth set = set("shard0", 12, "bc", false);
+        set.members().getLast().append("votes", 0);
+
+        List<Document> problems = problems(Set.of("b:10", "c:10"), set);
+
+        assertThat(problems.getFirst().getString("detail"))
+                .contains("Host b:10 does not answer")
+                .doesNotContain("c:10");
+        assertThat(problems.getLast()).containsEntry("title", "Host c:10 does not answer");
+    }
+
+    @Test
     void oneHostDoesNotSufficeIfAllMembersAreDown() {
         assertThat(problems(HOSTS.keySet(), set("shard0", 12, "abc", false))
                         .getFirst()
