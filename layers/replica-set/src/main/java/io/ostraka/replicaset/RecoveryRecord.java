@@ -4,6 +4,8 @@ import io.ostraka.core.bson.Records;
 import java.time.Duration;
 import java.util.List;
 import java.util.Optional;
+import java.util.Set;
+import java.util.TreeSet;
 import org.bson.BsonDocument;
 import org.bson.BsonString;
 import org.jspecify.annotations.NullMarked;
@@ -25,7 +27,7 @@ public record RecoveryRecord(
         boolean mayHaveLostWrites,
         @Nullable Inspection inspection) {
     private static final BsonString ID = new BsonString("recovery");
-    private static final Duration ORPHAN_RETENTION = Duration.ofDays(1);
+    private static final Duration RECENT = Duration.ofDays(1);
 
     /**
      * What the survivor found after it had applied its log. Once it serves, a refresh can hide a missed migration.
@@ -44,10 +46,22 @@ public record RecoveryRecord(
 
     /** Whether a donor must still keep the documents of a migration, because its recipient may have lost them. */
     public boolean retainsOrphansOf(long migrationStart, long wallMillis) {
-        return mayHaveLostWrites
-                && migrationStart != 0
-                && migrationStart <= keptThrough
-                && wallMillis < resumedAt + ORPHAN_RETENTION.toMillis();
+        return isRecentLoss(wallMillis) && migrationStart != 0 && migrationStart <= keptThrough;
+    }
+
+    /** Whether this recovery may have lost writes, and is less than a day old. */
+    public boolean isRecentLoss(long wallMillis) {
+        return mayHaveLostWrites && wallMillis < resumedAt + RECENT.toMillis();
+    }
+
+    /** Returns what to store in place of an earlier record. A recovery that loses nothing does not undo a recent loss. */
+    RecoveryRecord after(RecoveryRecord earlier) {
+        if (mayHaveLostWrites || !earlier.isRecentLoss(resumedAt)) {
+            return this;
+        }
+        Set<String> all = new TreeSet<>(earlier.lost);
+        all.addAll(lost);
+        return new RecoveryRecord(earlier.keptThrough, earlier.resumedAt, List.copyOf(all), true, earlier.inspection);
     }
 
     BsonDocument toStored() {

@@ -5,6 +5,8 @@ import io.ostraka.command.dispatch.CommandRequirements;
 import io.ostraka.command.dispatch.CommandSpec;
 import io.ostraka.core.bson.Records;
 import io.ostraka.core.operation.Operation;
+import io.ostraka.core.operation.Permit;
+import io.ostraka.core.placement.Namespace;
 import io.ostraka.node.apply.CommitIndex;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.change.OplogRow;
@@ -32,7 +34,15 @@ public record RecentCommits(List<Commit> commits, @Nullable String gap) {
     private static final long DECISION_WAIT_SECONDS = 20;
 
     /** A transaction, which has the same commit time on all of its shards, and its first change on this one. */
-    public record Commit(long time, String namespace, String documentKey) {}
+    public record Commit(long time, String namespace, String documentKey) {
+        /** Omits the key, which holds values of the document, unless the user can read its database. */
+        Commit visibleTo(Permit permit) {
+            return documentKey.isEmpty()
+                            || permit.mayRead(Namespace.parse(namespace).database())
+                    ? this
+                    : new Commit(time, namespace, "(key hidden)");
+        }
+    }
 
     /** The commit times after {@code after}, up to {@code through}. */
     public record Period(long after, long through) {

@@ -38,7 +38,7 @@ public final class RecoveryCheck {
     /**
      * The result of a check.
      *
-     * @param recovered the replica sets that were recovered without the lost hosts
+     * @param recovered the replica sets that were recovered without the lost hosts, or may have lost writes in the last day
      * @param unchecked the comparisons that could not be made
      */
     public record Report(List<Recovered> recovered, List<Finding> findings, List<String> unchecked) {}
@@ -74,7 +74,9 @@ public final class RecoveryCheck {
             } else if (copy.is(MemberCopy.Condition.DETACHED)) {
                 unchecked.add("Replica set " + set.name()
                         + ": it is detached from the cluster. See docs/runbooks/rejoin.md.");
-            } else if (copy.lastRecovery() != null && concerns(copy.lastRecovery(), copy, lost)) {
+            } else if (copy.lastRecovery() != null
+                    && survey.mustCheck(
+                            copy.lastRecovery(), copy, lost, services.clock().wallMillis())) {
                 RecoveryRecord last = copy.lastRecovery();
                 records.put(set, last);
                 recovered.add(new Recovered(set.name(), last.keptThrough(), last.mayHaveLostWrites()));
@@ -88,12 +90,6 @@ public final class RecoveryCheck {
             attempt("The global indexes", this::checkGlobalIndexes);
         }
         return new Report(recovered, findings, unchecked);
-    }
-
-    /** A recovery from an earlier loss of the same hosts does not count once they have members again. */
-    private boolean concerns(RecoveryRecord recovery, MemberCopy primary, Set<String> lost) {
-        return recovery.lost().stream().anyMatch(member -> survey.isAmong(lost, member))
-                && primary.members().stream().noneMatch(member -> survey.isAmong(lost, member.address()));
     }
 
     private boolean mayHaveLostWrites(Survey.ReplicaSet set) {
@@ -171,7 +167,12 @@ public final class RecoveryCheck {
                     RecentCommits reply = Records.decode(
                             RecentCommits.class,
                             client.run(primary, "admin", request, limited()).toBson());
-                    commits.put(shard, reply.commits());
+                    commits.put(
+                            shard,
+                            reply.commits().stream()
+                                    .map(commit ->
+                                            commit.visibleTo(operation.client().permit()))
+                                    .toList());
                     if (reply.gap() != null) {
                         unchecked.add(subject + ": " + reply.gap() + ".");
                     }

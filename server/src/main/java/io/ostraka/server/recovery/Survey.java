@@ -3,6 +3,7 @@ package io.ostraka.server.recovery;
 import io.ostraka.core.error.ErrorCode;
 import io.ostraka.replicaset.MemberCopy;
 import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.RecoveryRecord;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.transport.HostAddresses;
 import java.util.ArrayList;
@@ -110,6 +111,16 @@ record Survey(
     /** Whether a host or member is among the result of {@link #resolve}, or runs on a host that is. */
     boolean isAmong(Set<String> resolved, String address) {
         return resolved.contains(address) || resolved.contains(hostOf(address));
+    }
+
+    /**
+     * Whether a check for the {@code lost} hosts covers the last recovery of a primary. A recent loss of writes always counts,
+     * because a repetition can name other hosts. Any other recovery counts until the named hosts have members again.
+     */
+    boolean mustCheck(RecoveryRecord recovery, MemberCopy primary, Set<String> lost, long wallMillis) {
+        return recovery.isRecentLoss(wallMillis)
+                || (recovery.lost().stream().anyMatch(member -> isAmong(lost, member))
+                        && primary.members().stream().noneMatch(member -> isAmong(lost, member.address())));
     }
 
     /** Returns the widest name for a silent address that includes nothing that answers. */

@@ -6,12 +6,15 @@ import static org.assertj.core.api.Assertions.assertThatThrownBy;
 import io.ostraka.replicaset.MemberCopy;
 import io.ostraka.replicaset.MemberCopy.Condition;
 import io.ostraka.replicaset.MemberState;
+import io.ostraka.replicaset.RecoveryRecord;
 import io.ostraka.server.recovery.RecoveryPlan.Step;
+import java.time.Duration;
 import java.util.ArrayList;
 import java.util.HashMap;
 import java.util.HashSet;
 import java.util.List;
 import java.util.Map;
+import java.util.Objects;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 import org.junit.jupiter.api.Test;
@@ -230,5 +233,19 @@ class RecoveryPlannerTest {
         assertThat(plan("b:10").refusals())
                 .hasSize(2)
                 .allMatch(reason -> reason.startsWith("Separately recovered copies"));
+    }
+
+    @Test
+    void aRecentLossIsCheckedWhicheverHostsAreNamed() {
+        voters = "c";
+        runs("c", 1, 5);
+        Survey survey = new Survey(List.of(), LOCALITIES, copies, answering, errors);
+        MemberCopy primary = Objects.requireNonNull(copies.get("c:12"));
+        RecoveryRecord loss = new RecoveryRecord(5, 0, List.of("a:12", "b:12"), true, null);
+        long later = Duration.ofDays(2).toMillis();
+
+        assertThat(survey.mustCheck(loss, primary, Set.of("d:10"), 1_000)).isTrue();
+        assertThat(survey.mustCheck(loss, primary, Set.of("d:10"), later)).isFalse();
+        assertThat(survey.mustCheck(loss, primary, Set.of("a:10"), later)).isTrue();
     }
 }

@@ -179,6 +179,7 @@ class HostRecoveryTest {
                         Document.parse(
                                 "{createIndexes: 'users', indexes: [{key: {email: 1}, name: 'email', unique: true, global: true}]}"));
         collection(0, "moved").insertOne(new Document("_id", 100));
+        admin.run("{createUser: 'manager', pwd: 'secret', roles: ['clusterManager']}");
         transact("intact", 1, 101);
         Path earlier = snapshotSurvivor();
         transact("accounts", 2, 102);
@@ -200,6 +201,12 @@ class HostRecoveryTest {
                     .doesNotContain("bank.intact", "Not checked");
             assertThat(result.code()).isEqualTo(3);
         }
+        Result managed = run(hosts.uri(2).replace("root:", "manager:"), "--lost", "dc1");
+        assertThat(managed.out())
+                .as(managed.err())
+                .contains(
+                        "changed bank.accounts (key hidden) on shard0", "The index email of bank.users does not match")
+                .doesNotContain("{\"_id\": 2}", "Not checked");
     }
 
     @Test
@@ -270,6 +277,32 @@ class HostRecoveryTest {
 
         assertSucceeds(recover(2, "--lost", "dc1"), "Recovered config, shard0, shard1.", "The copies agree");
         assertThat(read(2)).containsExactly("last");
+    }
+
+    @Test
+    @Tag("long")
+    void lostHostsAreReplacedOrReturnAndTheLossIsStillReported() {
+        createTwoPlusOne();
+        insert(0, "before");
+        awaitSurvivor();
+        hosts.stop(0, 1);
+        Awaiting.await(PATIENCE, () -> recover(2).out().contains("--lost dc1\n"));
+        assertSucceeds(recover(2, "--lost", "dc1"), "Recovered config, shard0, shard1.");
+
+        hosts.start(3, HostProfile.OMITTED.replacing(hosts.address(0)));
+        HostGroup.await(() -> admin(2).run("{listHosts: 1}").toJson().contains(hosts.address(3)));
+        for (int lost = 0; lost < 2; lost++) {
+            Document removal = new Document("removeHost", hosts.address(lost));
+            HostGroup.await(() -> admin(2).run(removal).get("state").equals("completed"));
+        }
+        admin(2).run(new Document("removeHost", hosts.address(1)).append("cancel", true));
+        restart(1);
+        HostGroup.awaitSettled(admin(2), 3, 3);
+        insert(2, "after");
+
+        assertThat(read(1)).containsExactlyInAnyOrder("before", "after");
+        hosts.stop(3);
+        assertSucceeds(recover(2, "--lost", hosts.address(3)), "shard0 has its writes through", "The copies agree");
     }
 
     private Path snapshotSurvivor() {
