@@ -43,8 +43,8 @@ public final class RecoveryCheck {
      */
     public record Report(List<Recovered> recovered, List<Finding> findings, List<String> unchecked) {}
 
-    /** {@code keptThrough} is the cluster time of the last write that a replica set kept. */
-    public record Recovered(String replicaSet, long keptThrough, boolean mayHaveLostWrites) {}
+    /** The fields of a replica set's {@link RecoveryRecord}. */
+    public record Recovered(String replicaSet, long keptThrough, long resumedAt, boolean mayHaveLostWrites) {}
 
     /** {@code kind} is {@code migration}, {@code transaction}, {@code metadata} or {@code globalIndex}. */
     public record Finding(String kind, String detail) {}
@@ -79,7 +79,8 @@ public final class RecoveryCheck {
                             copy.lastRecovery(), copy, lost, services.clock().wallMillis())) {
                 RecoveryRecord last = copy.lastRecovery();
                 records.put(set, last);
-                recovered.add(new Recovered(set.name(), last.keptThrough(), last.mayHaveLostWrites()));
+                recovered.add(
+                        new Recovered(set.name(), last.keptThrough(), last.resumedAt(), last.mayHaveLostWrites()));
             }
         }
         // Replica sets that have all acknowledged writes finish their migrations and transactions as after a failover.

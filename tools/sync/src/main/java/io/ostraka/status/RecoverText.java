@@ -40,7 +40,8 @@ final class RecoverText {
         for (RecoveryCheck.Recovered set : report.recovered()) {
             if (set.mayHaveLostWrites()) {
                 lines.add(StatusText.printable(set.replicaSet() + " has its writes through " + time(set.keptThrough())
-                        + ". Later ones may be lost."));
+                        + ". Later ones, until its recovery at "
+                        + Instant.ofEpochSecond(Math.ceilDiv(set.resumedAt(), 1_000)) + ", may be lost."));
             }
         }
         boolean lossless = lines.length() == 0;
