@@ -122,7 +122,12 @@ final class MistakeRun {
         }
         steps.add("replace the first host");
         removedHost = operator.snapshot(0);
-        start(1, 0, zoned);
+        if (random.nextBoolean()) {
+            steps.add("with --replace");
+            operator.start(1, newProfile(1, 0, zoned).replacing(operator.address(0)));
+        } else {
+            start(1, 0, zoned);
+        }
         operator.await(
                 "the second host",
                 () -> operator.tryList(0)
@@ -135,8 +140,14 @@ final class MistakeRun {
     }
 
     private void start(int host, int shards, boolean inZone) {
-        profiles.put(host, new HostProfile("rack" + host, inZone ? List.of(ZONE) : List.of(), shards));
-        operator.start(host, profiles.get(host));
+        operator.start(host, newProfile(host, shards, inZone));
+    }
+
+    /** Returns the options of a new host, and records that the cluster must remember them. */
+    private HostProfile newProfile(int host, int shards, boolean inZone) {
+        HostProfile profile = new HostProfile("rack" + host, inZone ? List.of(ZONE) : List.of(), shards);
+        profiles.put(host, profile);
+        return profile;
     }
 
     private void grow(int first) {
