@@ -80,8 +80,8 @@ final class MajorityLossRecovery {
         /** Returns the documents that record this recovery. */
         List<BsonDocument> decision(ReplicaSet set, long keptThrough, RecoveryRecord.@Nullable Inspection inspection) {
             List<BsonDocument> documents = new ArrayList<>(set.history().supersedingKnown());
-            RecoveryRecord recovery =
-                    new RecoveryRecord(keptThrough, set.parts().clock().wallMillis(), lost, mayLoseWrites, inspection);
+            RecoveryRecord recovery = new RecoveryRecord(
+                    keptThrough, set.parts().clock().wallMillis(), lost, mayLoseWrites, inspection, false);
             documents.add(
                     RecoveryRecord.of(set).map(recovery::after).orElse(recovery).toStored());
             return documents;

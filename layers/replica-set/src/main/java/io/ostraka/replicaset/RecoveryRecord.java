@@ -18,6 +18,7 @@ import org.jspecify.annotations.Nullable;
  * @param resumedAt the wall clock time of the recovery, in milliseconds
  * @param lost the addresses of the voters and hosts that it left out
  * @param inspection null if a restart has interrupted the recovery
+ * @param followsLoss whether this replaced the record of a recent recovery that may have lost writes too
  */
 @NullMarked
 public record RecoveryRecord(
@@ -25,7 +26,8 @@ public record RecoveryRecord(
         long resumedAt,
         List<String> lost,
         boolean mayHaveLostWrites,
-        @Nullable Inspection inspection) {
+        @Nullable Inspection inspection,
+        boolean followsLoss) {
     private static final BsonString ID = new BsonString("recovery");
     private static final Duration RECENT = Duration.ofDays(1);
 
@@ -56,12 +58,21 @@ public record RecoveryRecord(
 
     /** Returns what to store in place of an earlier record. A recovery that loses nothing does not undo a recent loss. */
     RecoveryRecord after(RecoveryRecord earlier) {
-        if (mayHaveLostWrites || !earlier.isRecentLoss(resumedAt)) {
+        if (!earlier.isRecentLoss(resumedAt)) {
             return this;
+        }
+        if (mayHaveLostWrites) {
+            return new RecoveryRecord(keptThrough, resumedAt, lost, true, inspection, true);
         }
         Set<String> all = new TreeSet<>(earlier.lost);
         all.addAll(lost);
-        return new RecoveryRecord(earlier.keptThrough, earlier.resumedAt, List.copyOf(all), true, earlier.inspection);
+        return new RecoveryRecord(
+                earlier.keptThrough,
+                earlier.resumedAt,
+                List.copyOf(all),
+                true,
+                earlier.inspection,
+                earlier.followsLoss);
     }
 
     BsonDocument toStored() {

@@ -79,6 +79,10 @@ public final class RecoveryCheck {
                             copy.lastRecovery(), copy, lost, services.clock().wallMillis())) {
                 RecoveryRecord last = copy.lastRecovery();
                 records.put(set, last);
+                if (last.followsLoss()) {
+                    unchecked.add("The migrations and transactions of " + set.name()
+                            + " at its previous recovery: only the check of that recovery has listed them.");
+                }
                 recovered.add(
                         new Recovered(set.name(), last.keptThrough(), last.resumedAt(), last.mayHaveLostWrites()));
             }

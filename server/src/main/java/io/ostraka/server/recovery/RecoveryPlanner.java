@@ -96,7 +96,8 @@ final class RecoveryPlanner {
         }
         // Every acknowledged write is in the logs of a majority, so it survives unless all of those can be gone.
         long withoutLog = copy.voters().stream()
-                .filter(voter -> !usable.containsKey(voter))
+                .map(usable::get)
+                .filter(voter -> voter == null || voter.is(Condition.OUTDATED))
                 .count();
         boolean mayLoseWrites = 2 * withoutLog > copy.voters().size() || !copy.settled() || copy.is(Condition.OUTDATED);
         List<String> survivors = survivors(copy, copies);

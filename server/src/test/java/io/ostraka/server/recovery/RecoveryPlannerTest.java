@@ -119,6 +119,13 @@ class RecoveryPlannerTest {
     }
 
     @Test
+    void anOlderCopyOfASurvivorDoesNotCountAsItsLog() {
+        runs("c", 1, 5);
+        runs("d", 1, 4, Condition.OUTDATED);
+        assertThat(plan("dc1").steps()).hasSize(2).allMatch(Step::mayLoseWrites);
+    }
+
+    @Test
     void aSurvivorThatLacksASeenWriteLosesWrites() {
         runs("c", 1, 5, Condition.OUTDATED);
         runs("d", 1, 4, Condition.OUTDATED);
@@ -241,7 +248,7 @@ class RecoveryPlannerTest {
         runs("c", 1, 5);
         Survey survey = new Survey(List.of(), LOCALITIES, copies, answering, errors);
         MemberCopy primary = Objects.requireNonNull(copies.get("c:12"));
-        RecoveryRecord loss = new RecoveryRecord(5, 0, List.of("a:12", "b:12"), true, null);
+        RecoveryRecord loss = new RecoveryRecord(5, 0, List.of("a:12", "b:12"), true, null, false);
         long later = Duration.ofDays(2).toMillis();
 
         assertThat(survey.mustCheck(loss, primary, Set.of("d:10"), 1_000)).isTrue();

@@ -43,8 +43,8 @@ class TornTransactionsTest {
 
     @Test
     void thePeriodIncludesWhatWasPreparedBeforeTheLastKeptWrite() {
-        RecoveryRecord recovery =
-                new RecoveryRecord(50, 9_000, List.of(), true, new RecoveryRecord.Inspection(40, List.of(), List.of()));
+        RecoveryRecord recovery = new RecoveryRecord(
+                50, 9_000, List.of(), true, new RecoveryRecord.Inspection(40, List.of(), List.of()), false);
 
         assertThat(TornTransactions.periodOf(recovery)).isEqualTo(new Period(39, new BsonTimestamp(10, 0).getValue()));
     }

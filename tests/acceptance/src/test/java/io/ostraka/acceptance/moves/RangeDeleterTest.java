@@ -177,7 +177,7 @@ class RangeDeleterTest {
     @Test
     void aDonorThatMayHaveLostWritesKeepsEarlierOrphansForADay() {
         long now = Clock.SYSTEM.wallMillis();
-        RecoveryRecord recovery = new RecoveryRecord(50, now, List.of(), true, null);
+        RecoveryRecord recovery = new RecoveryRecord(50, now, List.of(), true, null, false);
         assertThat(recovery.retainsOrphansOf(40, now + Duration.ofDays(1).toMillis()))
                 .isFalse();
         withDocuments(3, 0, (member, deleter, entry) -> {
