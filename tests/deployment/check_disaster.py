@@ -1,5 +1,9 @@
-"""A cluster from the Helm chart loses two hosts, then its disks, and is restored. Each fault raises an alert."""
+"""A cluster from the Helm chart loses two hosts, then its disks, and is restored. Each fault raises an alert.
 
+The argument "restore" skips the loss of hosts.
+"""
+
+import sys
 from datetime import UTC, datetime
 from pathlib import Path
 
@@ -127,8 +131,9 @@ install({})
 client = connect(0, 1, 2)
 prometheus = Prometheus(node)
 model, moment = archive_writes()
-lose_two_hosts()
-start_cold()
+if "restore" not in sys.argv:
+    lose_two_hosts()
+    start_cold()
 make_mistake()
 lose_everything()
 restore()

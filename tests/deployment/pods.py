@@ -110,6 +110,7 @@ class Pod(threading.Thread):
         self.deleted = threading.Event()
         self.status = None
         self.process = None
+        self.env, self.sources = {}, {}
         self.ids = ASSIGNED_IDS | self.spec["securityContext"]
         self.address = node.network.attach(self.host_names())
         self.node_name = f"node{int(self.metadata['labels'].get('apps.kubernetes.io/pod-index', 0)) % ZONES}"
@@ -181,10 +182,13 @@ class Pod(threading.Thread):
         return f"{self.spec['hostname']}.{self.spec['subdomain']}.default.svc.cluster.local {self.name}"
 
     def launch(self, container, words=None):
-        env = self.environment(container)
+        """Starts a container, or a further process in it."""
+        if not words:
+            self.env = self.environment(container)
+            self.sources = {source["name"]: self.volume(source) for source in self.spec["volumes"]}
+        env, sources = self.env, self.sources
         words = words or container["command"] + container.get("args", [])
         command = [expand(word, env) for word in words]
-        sources = {source["name"]: self.volume(source) for source in self.spec["volumes"]}
         mounts = [(sources[m["name"]], m["mountPath"], m.get("readOnly")) for m in container["volumeMounts"]]
         user = "{runAsUser}:{fsGroup}".format(**self.ids)
         return self.node.network.start(self.name, self.address, user, command, env, mounts)

@@ -158,7 +158,7 @@ final class HostProblems {
                         DIVERGED,
                         "Copies of " + seen.set() + " have diverged, and none has a majority",
                         "Their voters are " + String.join(" and ", sides)
-                                + ". Start those hosts, or force the configuration of the copy that you want."
+                                + ". Start those hosts. If all run, stop those of the copy that you give up, and run 'ostraka recover'."
                                 + RUNBOOK));
             } else if (!seen.standing().isEmpty() && isOutdated(seen.set())) {
                 problems.add(new Problem(
