@@ -27,7 +27,25 @@ create_monitoring_user() {
   run_on "$(< /etc/ostraka/hosts)" "$user" > /dev/null
 }
 
+# A rollout waits for each new pod to be ready, which needs the others. If none works, as after an installation with a wrong
+# value, all must get the correction at once.
+replace_pods_if_none_is_ready() {
+  local selector="labelSelector=app.kubernetes.io/name=ostraka,app.kubernetes.io/instance=$RELEASE" set names name
+  until
+    set=$(kube "apis/apps/v1/namespaces/$NAMESPACE/statefulsets?$selector" | jq '.items[0]')
+    has '.status.observedGeneration and .status.observedGeneration == .metadata.generation' "$set"
+  do sleep 1; done
+  names=$(kube "api/v1/namespaces/$NAMESPACE/pods?$selector" | jq -r --argjson set "$set" '.items
+    | select(all(.[].status.conditions[]?; .type != "Ready" or .status != "True"))
+    | .[].metadata | select(.labels["controller-revision-hash"] != $set.status.updateRevision and .deletionTimestamp == null).name')
+  for name in $names; do
+    echo "Replacing $name, because no pod is ready."
+    kube "api/v1/namespaces/$NAMESPACE/pods/$name" --request DELETE > /dev/null
+  done
+}
+
 copy_keys
+replace_pods_if_none_is_ready
 exists=$(claims | jq 'any(.cluster)')
 if [ "$exists" = true ]; then
   echo "The volumes belong to a cluster, so none is created. If all have lost their data, see docs/runbooks/restore-in-kubernetes.md."

@@ -16,6 +16,9 @@ metadata: {{ $metadata }}
 rules:
   - {apiGroups: [apps], resources: [statefulsets], verbs: [list]}
   - {apiGroups: [""], resources: [persistentvolumeclaims], verbs: [list, patch]}
+  {{- if not (index . 2) }}
+  - {apiGroups: [""], resources: [pods], verbs: [list, delete]}
+  {{- end }}
 ---
 apiVersion: rbac.authorization.k8s.io/v1
 kind: RoleBinding
@@ -104,7 +107,7 @@ spec: {{- include "ostraka.jobSpec" (list . "prepare") | indent 2 }}
 apiVersion: batch/v1
 kind: Job
 metadata:
-  # A job cannot be changed, so other values need another name.
-  name: {{ .Release.Name }}-setup-{{ sha256sum $setup | trunc 8 }}
+  # A job runs once and cannot be changed, so other values need another name.
+  name: {{ .Release.Name }}-setup-{{ print $setup (toJson .Values) | sha256sum | trunc 8 }}
   labels: {{ include "ostraka.toolLabels" (list . "setup") }}
 spec: {{- $setup | indent 2 }}

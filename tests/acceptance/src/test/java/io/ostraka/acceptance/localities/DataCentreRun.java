@@ -95,7 +95,10 @@ final class DataCentreRun {
         assertThat(admin("{checkMetadataConsistency: 1}").getEmbedded(List.of("cursor", "firstBatch"), List.of()))
                 .isEmpty();
         // A recovery leaves the former copies for the operator to delete.
-        Awaiting.await(PATIENCE, () -> Set.of("keptData").containsAll(problems(1)));
+        // The writes of a side that was given up are reported for a day.
+        Set<String> remaining =
+                scenario == Scenario.BOTH_SIDES_RECOVERED ? Set.of("keptData", "lostWrites") : Set.of("keptData");
+        Awaiting.await(PATIENCE, () -> remaining.containsAll(problems(1)));
     }
 
     private void faults() {
