@@ -11,6 +11,7 @@ import io.ostraka.testing.Seeds;
 import java.lang.ref.WeakReference;
 import java.util.ArrayList;
 import java.util.List;
+import java.util.Locale;
 import java.util.Random;
 import org.bson.BsonDocument;
 import org.bson.BsonValue;
@@ -141,5 +142,23 @@ class SharedRowsTest {
                 + " d: {$let: {vars: {CURRENT: '$p'}, in: {$getField: 'q'}}}}}";
         assertThat(run(List.of(stage), TestRun.docs("[{'p.q': 1, p: {q: 2}, '': 3, q: 4}]")))
                 .isEqualTo(TestRun.docs("[{a: 1, c: 3, d: 2}]"));
+    }
+
+    @Test
+    void replacingTheRootWithOneChangedFieldKeepsTheOthersInOrder() {
+        List<RawDocument> input = TestRun.docs("[{_id: 1, 'a.b': 1, a: {b: 2}, c: 3}]");
+        String set = "{$replaceWith: {$setField: {input: '$$ROOT', field: %s, value: %s}}}";
+        assertThat(run(
+                        List.of(
+                                String.format(Locale.ROOT, set, "'a.b'", "{k: '$c'}"),
+                                String.format(Locale.ROOT, set, "{$literal: '$d'}", "'$a.b'")),
+                        input))
+                .isEqualTo(TestRun.docs("[{_id: 1, 'a.b': {k: 3}, a: {b: 2}, c: 3, $d: 2}]"));
+        assertThat(run(
+                        List.of(
+                                String.format(Locale.ROOT, set, "'a'", "'$none'"),
+                                "{$replaceWith: {$unsetField: {input: '$$ROOT', field: '_id'}}}"),
+                        input))
+                .isEqualTo(TestRun.docs("[{'a.b': 1, c: 3}]"));
     }
 }

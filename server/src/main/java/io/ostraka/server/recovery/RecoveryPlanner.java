@@ -96,7 +96,7 @@ final class RecoveryPlanner {
         }
         // Every acknowledged write is in the logs of a majority, so it survives unless all of those can be gone.
         long withoutLog = copy.voters().stream()
-                .map(usable::get)
+                .map(voter -> usable.get(voter))
                 .filter(voter -> voter == null || voter.is(Condition.OUTDATED))
                 .count();
         boolean mayLoseWrites = 2 * withoutLog > copy.voters().size() || !copy.settled() || copy.is(Condition.OUTDATED);

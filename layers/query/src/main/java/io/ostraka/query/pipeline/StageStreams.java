@@ -10,6 +10,8 @@ import io.ostraka.core.bson.RawDocument;
 import io.ostraka.core.bson.Views;
 import io.ostraka.core.key.KeyString;
 import io.ostraka.query.expression.Evaluator;
+import io.ostraka.query.expression.Expression;
+import io.ostraka.query.expression.RootChange;
 import io.ostraka.query.filter.Filter;
 import io.ostraka.query.filter.FilterCompiler;
 import io.ostraka.query.group.BucketAutoExecutor;
@@ -42,6 +44,7 @@ import io.ostraka.query.window.WindowExecutor;
 import java.util.Collections;
 import java.util.Iterator;
 import java.util.List;
+import java.util.Map;
 import java.util.function.DoubleSupplier;
 import java.util.function.Function;
 import java.util.function.Predicate;
@@ -166,6 +169,13 @@ final class StageStreams {
     }
 
     private static DocumentStream replacingRoot(RowStream rows, Stage.ReplaceRoot root, RunContext context) {
+        Expression.Entry field = RootChange.of(root.newRoot());
+        if (field != null) {
+            // Changing one field of the row needs no copy of the others.
+            Projection.Branch change =
+                    new Projection.Branch(Map.of(field.name(), new Projection.Computed(field.value())));
+            return projecting(rows, new Projection(Projection.Mode.EXCLUSION, change, new BsonDocument()), context);
+        }
         Evaluator newRoot = new Evaluator(root.newRoot(), rows.slots(), context);
         return new RowStream(new Slots(), rows) {
             @Override
