@@ -9,6 +9,7 @@ import java.util.ArrayList;
 import java.util.Deque;
 import java.util.HashMap;
 import java.util.List;
+import java.util.Locale;
 import java.util.Map;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -26,7 +27,7 @@ record ConnectionOptions(String target, List<String> arguments) {
 
     /** Returns the part of a tool's help that describes these options. */
     static String help(RouterConnection.Tool tool) {
-        return """
+        return String.format(Locale.ROOT, """
             With a URI, or @FILE for a file that holds one. Its user needs the role %s:
               --tlsCAFile                      use TLS and trust these authorities
               --tlsCertificateKeyFile          use TLS and present this certificate
@@ -35,7 +36,7 @@ record ConnectionOptions(String target, List<String> arguments) {
             With addresses, which needs no user:
               --keyFile  the hosts' key
               --config   a host's configuration file, from which the key and TLS settings are read
-              --tlsMode, --tlsCertificateKeyFile, --tlsCAFile, --clusterAuthMode and the other TLS options, as for a host""".formatted(tool.role());
+              --tlsMode, --tlsCertificateKeyFile, --tlsCAFile, --clusterAuthMode and the other TLS options, as for a host""", tool.role());
     }
 
     /** Takes the arguments that are not the tool's own. Throws {@link OptionError} unless they start with the target. */

@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
 
@@ -27,7 +28,7 @@ record RecoverOptions(ConnectionOptions connection, List<String> lost, Duration 
     private static final RouterConnection.Tool TOOL =
             new RouterConnection.Tool("recover", "clusterManager", REPLY_TIMEOUT.toMillis());
 
-    static final String HELP = """
+    static final String HELP = String.format(Locale.ROOT, """
             Usage: ostraka recover URI [--lost NAME[,NAME...]] [OPTION ...]
                    ostraka recover HOST[:PORT][,HOST...] [--lost NAME[,NAME...]] [--keyFile FILE] [OPTION ...]
 
@@ -41,7 +42,7 @@ record RecoverOptions(ConnectionOptions connection, List<String> lost, Duration 
             %s
 
             Exit codes: 0 planned or recovered, 1 refused or failed, 2 invalid options,
-                        3 recovered, but the copies disagree or were not all compared.""".formatted(ConnectionOptions.help(TOOL));
+                        3 recovered, but the copies disagree or were not all compared.""", ConnectionOptions.help(TOOL));
 
     private static final Duration DEFAULT_TIMEOUT = Duration.ofHours(1);
     private static final Set<String> OWN_FLAGS = Set.of("--lost", "--timeout");

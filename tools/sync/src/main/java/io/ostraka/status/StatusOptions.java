@@ -10,6 +10,7 @@ import java.util.ArrayDeque;
 import java.util.ArrayList;
 import java.util.Deque;
 import java.util.List;
+import java.util.Locale;
 import java.util.Optional;
 import java.util.Set;
 import org.jspecify.annotations.NullMarked;
@@ -24,7 +25,7 @@ record StatusOptions(ConnectionOptions connection, boolean json, Optional<Durati
     /** Its timeout exceeds the sum of those with which a router probes frozen processes. */
     private static final RouterConnection.Tool TOOL = new RouterConnection.Tool("status", "clusterMonitor", 30_000);
 
-    static final String HELP = """
+    static final String HELP = String.format(Locale.ROOT, """
             Usage: ostraka status URI [--json] [--wait [--timeout SECONDS]] [OPTION ...]
                    ostraka status HOST[:PORT][,HOST...] [--keyFile FILE] [OPTION ...]
 
@@ -37,7 +38,7 @@ record StatusOptions(ConnectionOptions connection, boolean json, Optional<Durati
 
             %s
 
-            Exit codes: 0 no problem, 1 no status could be read, 2 invalid options, 3 problems.""".formatted(ConnectionOptions.help(TOOL));
+            Exit codes: 0 no problem, 1 no status could be read, 2 invalid options, 3 problems.""", ConnectionOptions.help(TOOL));
 
     private static final Duration DEFAULT_PATIENCE = Duration.ofMinutes(5);
     private static final Set<String> OWN_FLAGS = Set.of("--json", "--wait", "--timeout");

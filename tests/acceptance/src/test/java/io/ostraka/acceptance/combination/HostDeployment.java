@@ -31,7 +31,10 @@ import java.util.function.Predicate;
 import java.util.stream.IntStream;
 import org.bson.BsonDocument;
 
-/** Three hosts with two shards in this JVM. Clients use the routers of the first two, so that the third can be replaced. */
+/**
+ * Three hosts with two shards in this JVM, and one without votes. Clients use the routers of the first two, so that the third can
+ * be replaced.
+ */
 final class HostDeployment implements Deployment, AutoCloseable {
     private static final int HOSTS = 3;
     private static final int ROUTERS = 2;
@@ -40,6 +43,7 @@ final class HostDeployment implements Deployment, AutoCloseable {
     private final Path directory;
     private final List<HostSettings> settings = new ArrayList<>();
     private final List<Host> hosts = new ArrayList<>();
+    private final List<Host> reportHosts = new ArrayList<>();
     private final Transport network = new Sockets(FrameBounds.DEFAULT, Clock.SYSTEM);
 
     private HostDeployment(Path directory) {
@@ -50,33 +54,40 @@ final class HostDeployment implements Deployment, AutoCloseable {
     static void run(Consumer<Deployment> workload) {
         RealDeployment.inTemporaryDirectory(directory -> {
             try (HostDeployment deployment = new HostDeployment(directory)) {
-                IntStream.range(0, HOSTS).forEach(host -> deployment.add(host < ROUTERS ? 1 : 0));
+                IntStream.range(0, HOSTS).forEach(host -> deployment.add(HostProfile.ofShards(host < ROUTERS ? 1 : 0)));
                 HostSettings first = deployment.settings.getFirst();
                 var _ = new InitClient(first.address(), first.process().security(), Optional.empty()).run();
+                deployment.reportHosts.add(Host.start(deployment.newSettings(HostProfile.ofVotes(0))));
+                deployment.await(
+                        json("{listHosts: 1}"), reply -> reply.getArray("hosts").size() > HOSTS);
                 deployment.awaitSettled();
                 workload.accept(deployment);
             }
         });
     }
 
-    private void add(int shards) {
+    private void add(HostProfile profile) {
+        settings.add(newSettings(profile));
+        hosts.add(Host.start(settings.getLast()));
+    }
+
+    private HostSettings newSettings(HostProfile profile) {
         int port = ChildProcess.freePorts(HostRow.MAX_MEMBERS + 1);
-        settings.add(new HostSettings(
+        return new HostSettings(
                 directory.resolve("host" + port),
                 "127.0.0.1:" + port,
                 routers(),
-                HostProfile.ofShards(shards),
+                profile,
                 InProcess.settings(port, Optional.empty()),
                 StorageLimits.forCache(64 << 20),
                 OplogTruncator.Limits.DEFAULT,
-                0));
-        hosts.add(Host.start(settings.getLast()));
+                0);
     }
 
     /** Moves the members of the last host to a new one. */
     void replaceLastHost() {
         BsonDocument remove = json("{removeHost: '%s'}", settings.getLast().address());
-        add(0);
+        add(HostProfile.OMITTED.replacing(settings.getLast().address()));
         await(remove, reply -> reply.getString("state").getValue().equals("completed"));
         settings.remove(HOSTS - 1);
         hosts.remove(HOSTS - 1).close();
@@ -176,6 +187,7 @@ final class HostDeployment implements Deployment, AutoCloseable {
 
     @Override
     public void close() {
+        reportHosts.forEach(Host::close);
         Closing.inParallel(hosts, Host::close);
     }
 }
