@@ -80,7 +80,10 @@ final class RestoreCommand implements ToolCommand {
             description = "The zones of a host of --start-on. If the original hosts had zones, give it for each host.")
     private List<String> zones = new ArrayList<>();
 
-    @Option(names = "--only", paramLabel = "NAME", description = "Restore only this replica set, or this host of --start-on. Repeatable.")
+    @Option(
+            names = "--only",
+            paramLabel = "NAME",
+            description = "Restore only this replica set, or this host of --start-on. Repeatable.")
     private Set<String> only = new LinkedHashSet<>();
 
     @Override
@@ -95,7 +98,8 @@ final class RestoreCommand implements ToolCommand {
             return Optional.of("--start-on excludes --host");
         }
         return !only.isEmpty() && ((before == null && time == null) || (hosts.isEmpty() && startOn.isEmpty()))
-                ? Optional.of("--only needs the same --host options and --time on every host, or the same --start-on and --time")
+                ? Optional.of(
+                        "--only needs the same --host options and --time on every host, or the same --start-on and --time")
                 : storage.problem(Objects.requireNonNull(from));
     }
 

@@ -1,11 +1,9 @@
 package io.ostraka.backup.restore;
 
-import java.util.UUID;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.backup.archive.Reporter;
 import io.ostraka.core.error.CommandException;
 import io.ostraka.core.file.Durable;
-import io.ostraka.core.time.Ids;
 import io.ostraka.server.host.HostDirectory;
 import io.ostraka.server.host.HostFile;
 import io.ostraka.sharding.hosts.HostProfile;
@@ -24,6 +22,7 @@ import java.util.Map;
 import java.util.Objects;
 import java.util.Set;
 import java.util.TreeSet;
+import java.util.UUID;
 import org.jspecify.annotations.NullMarked;
 
 /**
@@ -75,7 +74,9 @@ final class HostLayout {
 
     /** Whether a replica set belongs in one of the {@link #directories}. */
     boolean builds(String set) {
-        return built.stream().flatMap(host -> membersOn(host).stream()).anyMatch(member -> member.set().equals(set));
+        return built.stream()
+                .flatMap(host -> membersOn(host).stream())
+                .anyMatch(member -> member.set().equals(set));
     }
 
     private List<String> allowedHosts(String set) {

@@ -1,15 +1,15 @@
 package io.ostraka.backup.restore;
 
-import java.util.HashSet;
-import java.util.Set;
 import io.ostraka.backup.archive.BackupException;
 import io.ostraka.sharding.hosts.HostRow;
 import io.ostraka.wire.transport.HostAddresses;
 import java.util.Collections;
 import java.util.HashMap;
+import java.util.HashSet;
 import java.util.List;
 import java.util.Locale;
 import java.util.Map;
+import java.util.Set;
 import java.util.stream.Stream;
 import org.jspecify.annotations.NullMarked;
 

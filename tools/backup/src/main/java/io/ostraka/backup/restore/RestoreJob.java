@@ -1,8 +1,5 @@
 package io.ostraka.backup.restore;
 
-import io.ostraka.core.time.Ids;
-import java.nio.charset.StandardCharsets;
-import java.util.UUID;
 import io.ostraka.backup.archive.Archive;
 import io.ostraka.backup.archive.ArchiveVerifier;
 import io.ostraka.backup.archive.BackupException;
@@ -16,6 +13,7 @@ import io.ostraka.core.file.Directories;
 import io.ostraka.core.file.Durable;
 import io.ostraka.core.file.PrivateFiles;
 import io.ostraka.core.placement.Namespace;
+import io.ostraka.core.time.Ids;
 import io.ostraka.node.apply.PreparedTransaction;
 import io.ostraka.node.member.OfflineMember;
 import io.ostraka.node.view.Snapshot;
@@ -26,6 +24,7 @@ import io.ostraka.storage.StorageLimits;
 import io.ostraka.storage.StorageResources;
 import io.ostraka.storage.directory.DataFolder;
 import java.io.IOException;
+import java.nio.charset.StandardCharsets;
 import java.nio.file.Files;
 import java.nio.file.Path;
 import java.nio.file.StandardCopyOption;
@@ -35,6 +34,7 @@ import java.util.List;
 import java.util.Map;
 import java.util.Optional;
 import java.util.Set;
+import java.util.UUID;
 import java.util.concurrent.ConcurrentHashMap;
 import java.util.concurrent.atomic.AtomicInteger;
 import org.bson.BsonDocument;
@@ -170,7 +170,10 @@ public final class RestoreJob {
                         new RestoredStores(archive, restorer.point(), target.resolve(UNFINISHED), reporter);
                 Snapshot config = stores.open(parts.getFirst().shard())) {
             return new HostLayout(
-                    parts.stream().map(Manifest.Part::replicaSet).toList(), RestoredCatalog.read(config), startOn).only(onlyHosts);
+                            parts.stream().map(Manifest.Part::replicaSet).toList(),
+                            RestoredCatalog.read(config),
+                            startOn)
+                    .only(onlyHosts);
         } catch (BackupException e) {
             if (!existed) {
                 Files.deleteIfExists(target);
@@ -184,7 +187,8 @@ public final class RestoreJob {
         if (onlyHosts.isEmpty()) {
             return Ids.system().uuid();
         }
-        List<String> sets = manifest.parts().stream().map(Manifest.Part::replicaSet).toList();
+        List<String> sets =
+                manifest.parts().stream().map(Manifest.Part::replicaSet).toList();
         String restore = sets + " at " + time.getValue() + " on " + startOn.addresses();
         return UUID.nameUUIDFromBytes(restore.getBytes(StandardCharsets.UTF_8));
     }
